@@ -280,7 +280,8 @@ public interface Partition {
    *
    * @param key 0 to {@code maxKeyBytes} - 21 bytes
    * @param stream the bytes, read as fast as they are written; left paused after a failure, to be read on or closed.
-   *     Only a channel or a publisher is closed then, and an HTTP request is drained once its response has ended
+   *     Only a channel or a publisher is closed then, and an HTTP request is drained once its response has ended.
+   *     One of which a former call has read a part is refused with {@code INVALID_ARGUMENT}
    * @return the number of bytes. Fails as {@link #transact} does, and with the stream's failure as it is. The outcome
    *     is unknown only when that of the last write is, which shows the blob
    */

@@ -76,6 +76,31 @@ public final class CallerContext {
     return promise.future();
   }
 
+  /**
+   * Returns a future that completes as {@code work} does, on the caller's context. If the caller is a worker verticle
+   * that was undeployed by then, perhaps with its threads, it completes on the thread that completes {@code work}.
+   */
+  public static <T> Future<T> outliving(Vertx vertx, Future<T> work) {
+    Context caller = Vertx.currentContext();
+    boolean bound = work.isComplete() || !isWorkerVerticle(caller);
+    Promise<T> promise = bound ? promise(vertx) : Promise.promise();
+    work.onComplete(done -> {
+      if (bound || Contexts.isClosed(caller) || !run(caller, () -> promise.handle(done))) {
+        promise.handle(done);
+      }
+    });
+    return promise.future();
+  }
+
+  /** Returns a context or, for a worker verticle, one with its locals that runs tasks after its undeployment too. */
+  public static Context lasting(Context context) {
+    return isWorkerVerticle(context) ? Contexts.copyToLasting(context) : context;
+  }
+
+  private static boolean isWorkerVerticle(Context context) {
+    return context != null && context.threadingModel() == ThreadingModel.WORKER && Contexts.isDeployment(context);
+  }
+
   /** Returns a future that completes as another one does, in a task of its own on a context. */
   public static <T> Future<T> later(Context caller, Future<T> result) {
     Promise<T> promise = Contexts.promise(caller);

@@ -145,6 +145,13 @@ public final class Contexts {
     return copy(sharing);
   }
 
+  /** Returns a context as {@link #createLastingBeside} does, with the locals that the other one has now. */
+  static Context copyToLasting(Context other) {
+    Context sharing = duplicate(createLastingBeside(other));
+    ((VertxInternal) other.owner()).contextLocals().forEach(local -> share(local, other, sharing));
+    return copy(sharing);
+  }
+
   private static <T> void share(ContextLocal<T> local, Context from, Context to) {
     local.put(to, local.get(from));
   }

@@ -53,6 +53,7 @@ import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
@@ -207,8 +208,15 @@ public final class ClusterClient {
       return unsent(payload, ErrorCode.NAME_INVALID.failure(e.getMessage()));
     }
     try {
-      SentStreams.requireUnspent(payload);
       RequestOptions options = withPrincipal(requestOptions, origin);
+      Future<Void> examined = SentStreams.requireUnspent(payload);
+      if (examined != null) {
+        RequestOptions own = new RequestOptions(options);
+        Promise<Void> checked = CallerContext.promise(state.parts().vertx());
+        examined.onComplete(checked);
+        return checked.future().compose(unspent -> request(partition, payload, own, callStack, origin),
+            cause -> unsent(payload, RequestClient.metIn(partition, Failures.of(cause))));
+      }
       return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, options, callStack, origin)
           : state.parts().requests().request(partition, payload, options, callStack, origin);
     } catch (Throwable e) {

@@ -20,6 +20,11 @@ public final class ForeignStream<T> extends QueuedStream<T, T> {
   }
 
   @Override
+  public ReadStream<?> wrapped() {
+    return source;
+  }
+
+  @Override
   protected T open(T next) {
     return next;
   }

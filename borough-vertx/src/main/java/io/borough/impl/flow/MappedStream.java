@@ -61,6 +61,11 @@ public final class MappedStream<T> implements ItemStream<T>, Releasable {
     return true; // a scan holds nothing until it has a handler
   }
 
+  @Override
+  public ReadStream<?> wrapped() {
+    return entries;
+  }
+
   private void fail(RuntimeException cause) {
     entries.close().onComplete(done -> { // calls no handler any more
       Handler<Throwable> failed;
@@ -69,7 +74,7 @@ public final class MappedStream<T> implements ItemStream<T>, Releasable {
         unheard = failed == null ? cause : null;
       }
       if (failed != null) {
-        failed.handle(Failures.of(cause));
+        failed.handle(PullStream.failureOf(cause));
       } else {
         PullStream.report(Vertx.currentContext(), Failures.of(cause));
       }
@@ -86,7 +91,7 @@ public final class MappedStream<T> implements ItemStream<T>, Releasable {
     }
     entries.exceptionHandler(handler);
     if (before != null) { // as when collect() is called on another thread than the scan's
-      handler.handle(Failures.of(before));
+      handler.handle(PullStream.failureOf(before));
     }
     return this;
   }

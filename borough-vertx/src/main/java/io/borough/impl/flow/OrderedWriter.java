@@ -22,7 +22,8 @@ import java.util.Queue;
  * <p>A batch that fails takes all later writes with it. So does an item that is refused, but the items before it are
  * still sent.
  *
- * <p>Thread: any. Batches are sent, and handlers called, on the given context; a future completes on its caller's.
+ * <p>Thread: any. Handlers are called on the given context, and a future completes on its caller's. Batches are sent on
+ * the given context too, unless that is a worker verticle's, whose threads may end before the last batch.
  *
  * @param <T> the items
  * @param <E> the form in which an item waits
@@ -38,6 +39,7 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
   private static final EscapingLog LOG = new EscapingLog(OrderedWriter.class);
 
   private final Context context;
+  private final Context sender;
   private final String name;
   private final Target<T, E> target;
   private final int maxBatchItems;
@@ -52,6 +54,7 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
   private BoroughException failure;
   private Handler<Void> drainHandler;
   private boolean owesDrain;
+  private boolean refusedWrite; // since the drain handler was last called
   private boolean seenFull; // since the drain handler was set
 
   /** Takes the items of a writer. */
@@ -75,6 +78,7 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
    */
   public OrderedWriter(Context context, String name, Target<T, E> target, int maxBatchItems, int maxBatchBytes) {
     this.context = context;
+    this.sender = CallerContext.lasting(context);
     this.name = name;
     this.target = target;
     this.maxBatchItems = maxBatchItems;
@@ -84,15 +88,16 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
 
   @Override
   public Future<Void> write(T item) {
-    Promise<Void> done = CallerContext.promise(context.owner());
+    Promise<Void> done = Promise.promise();
     try {
       E encoded = target.encode(item);
       enqueue(new Write<>(encoded, target.bytes(encoded) + ITEM_BYTES, done));
     } catch (Throwable e) { // also whatever the item's own code throws
-      done.fail(refuse(Failures.of(e)));
+      done.fail(refuse(Failures.received(Failures.of(e))));
     }
+    Future<Void> written = CallerContext.outliving(context.owner(), done.future());
     wake();
-    return done.future();
+    return written;
   }
 
   private synchronized void enqueue(Write<E> write) {
@@ -113,6 +118,7 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
     if (failure == null && !ending) {
       failure = why;
     }
+    refusedWrite = true;
     return why;
   }
 
@@ -128,7 +134,7 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
   }
 
   private void sendLater() {
-    if (!CallerContext.runLater(context, this::sendNext)) {
+    if (!CallerContext.runLater(sender, this::sendNext)) {
       fail(ErrorCode.STOPPED.failure("the context of " + name + " was closed"));
     }
   }
@@ -205,17 +211,22 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
     Handler<Void> handler;
     synchronized (this) {
       handler = drainHandler;
-      if (!owesDrain || handler == null || failure != null || ending || queue.size() > fullItems / 2
-          || queuedBytes > FULL_BYTES / 2) {
+      boolean drained = isOpen() ? queue.size() <= fullItems / 2 && queuedBytes <= FULL_BYTES / 2 : refusedWrite;
+      if (!owesDrain || handler == null || !drained) {
         return;
       }
       owesDrain = false;
+      refusedWrite = false;
     }
     handler.handle(null);
   }
 
   private boolean isFull() {
-    return failure == null && (queue.size() >= fullItems || queuedBytes >= FULL_BYTES);
+    return queue.size() >= fullItems || queuedBytes >= FULL_BYTES;
+  }
+
+  private boolean isOpen() {
+    return failure == null && !ending;
   }
 
   @Override
@@ -224,24 +235,29 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
       ending = true;
     }
     wake();
-    Promise<Void> done = CallerContext.promise(context.owner());
-    finished.future().onComplete(done);
-    return done.future();
+    return CallerContext.outliving(context.owner(), finished.future());
   }
 
-  /** A failed stream is never full: a pipe would pause the source that it has just released. */
+  /**
+   * A stream that has failed or ended is full for good, so that a loop of writes stops. A writer that asks after a
+   * refused write still gets a drain: a pipe pauses the source that it has just released.
+   */
   @Override
   public synchronized boolean writeQueueFull() {
-    boolean full = isFull();
+    boolean full = isFull() || !isOpen();
     seenFull |= full;
     owesDrain |= full;
+    if (refusedWrite) {
+      CallerContext.runLater(context, this::drain);
+    }
     return full;
   }
 
   @Override
   public synchronized WriteStream<T> setWriteQueueMaxSize(int maxItems) {
     if (maxItems < 1) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the queue of " + name + " holds 1 item or more, and not " + maxItems);
+      throw Failures.received(
+          ErrorCode.INVALID_ARGUMENT.failure("the queue of " + name + " holds 1 item or more, and not " + maxItems));
     }
     fullItems = maxItems;
     return this;

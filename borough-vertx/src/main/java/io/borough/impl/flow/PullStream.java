@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The base of every read stream that keeps its own demand. It holds the handlers and the demand, and delivers elements
  * in order, as far as there is demand, and never from within the handler. The stream flows once it has a handler,
  * unless it was paused. Its end or its failure is reported once, also to a handler that is set later.
+ * A reader that has paused after an element gets the end only when it asks for more.
  * A handler that throws fails the stream, so that no element and no end follows one that was not handled.
  *
  * <p>A subclass holds the elements. It implements {@link #poll} and {@link #advance}, and calls {@link #deliver} when
@@ -47,8 +48,11 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   private volatile boolean exceptionHandlerRemoved;
   private volatile boolean wrapperReleased; // since the last handler was set
   private volatile boolean published;
+  private volatile boolean hadElement;
+  private volatile boolean busy; // the reader has paused after an element, and has not asked for more
   private boolean delivering; // this and the following fields belong to the context
   private boolean changed; // during the present delivery
+  private boolean exhausted; // only the end is left
   private boolean done;
 
   /**
@@ -153,7 +157,9 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
       do {
         deliverReady();
         changed = false;
-        if (!done) {
+        if (exhausted) {
+          emitEnd();
+        } else if (!done) {
           advance();
         }
       } while (changed && !done);
@@ -173,7 +179,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
         }
         handOver(element, reader);
       } catch (Throwable e) { // the application's handler or codec
-        abort(Failures.of(e));
+        abort(failureOf(e));
       }
       if (element != null) {
         delivered(element);
@@ -182,6 +188,9 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   }
 
   private void handOver(T element, Handler<T> reader) {
+    if (!hadElement) {
+      hadElement = true;
+    }
     if (demand.get() != Demand.UNBOUNDED) {
       demand.updateAndGet(Demand::minusOne);
     }
@@ -193,6 +202,12 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
         return null;
       });
     }
+  }
+
+  /** Returns what the application's code has thrown. Only a rejection that it has made itself says nothing was done. */
+  static BoroughException failureOf(Throwable thrown) {
+    BoroughException failure = Failures.of(thrown);
+    return failure.getCause() == thrown ? Failures.received(failure) : failure;
   }
 
   private void abort(BoroughException cause) {
@@ -231,9 +246,10 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     }
   }
 
-  /** Reports the end, unless the stream is done. */
+  /** Reports the end, unless the stream is done. A reader that has paused after an element gets it when it goes on. */
   protected final void emitEnd() {
-    if (!done) {
+    exhausted = true;
+    if (!done && (published || !busy || demand.get() > 0)) {
       done = true;
       end.happen(null);
     }
@@ -379,6 +395,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
 
   @Override
   public S pause() {
+    busy = hadElement;
     demand.set(0);
     return self();
   }
@@ -392,6 +409,9 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   public S fetch(long amount) {
     Demand.check(amount);
     demand.accumulateAndGet(amount, Demand::plus);
+    if (amount > 0) {
+      busy = false;
+    }
     return readerChanged();
   }
 

@@ -6,6 +6,7 @@ import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.file.AsyncFile;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpServerFileUpload;
 import io.vertx.core.http.HttpServerRequest;
@@ -13,6 +14,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.parsetools.JsonParser;
 import io.vertx.core.parsetools.RecordParser;
 import io.vertx.core.streams.ReadStream;
+import java.nio.channels.ClosedChannelException;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -47,6 +49,7 @@ public final class Sources {
    */
   public static void release(ReadStream<?> source, Throwable cause) {
     if (source instanceof Releasable own) {
+      Reading.noteClosed(source);
       guarded(() -> own.release(cause));
     } else if (source instanceof ItemStream<?> closable) {
       guarded(closable::close);
@@ -58,6 +61,8 @@ public final class Sources {
           cancel(download);
         } else if (holdsUpConnection(source)) {
           source.resume();
+        } else if (source instanceof AsyncFile) {
+          source.exceptionHandler(Sources::fileFailed);
         } else {
           source.exceptionHandler(RELEASED);
           source.exceptionHandler(null);
@@ -105,6 +110,13 @@ public final class Sources {
         upload.resume();
       }
     });
+  }
+
+  /** A released file may still be reading ahead when its owner closes it, which is no fault. */
+  private static void fileFailed(Throwable cause) {
+    if (!(cause instanceof ClosedChannelException)) {
+      LOG.warn("A file has failed after it was released", cause);
+    }
   }
 
   private static void cancel(HttpClientResponse download) {

@@ -146,6 +146,11 @@ public final class JsonLines {
     }
 
     @Override
+    public ReadStream<?> wrapped() {
+      return items;
+    }
+
+    @Override
     public FedStream origin() {
       return FedStream.originOf(items);
     }

@@ -2,9 +2,9 @@ package io.borough.impl.payload;
 
 import io.borough.Payload;
 import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
-import io.borough.impl.flow.FedStream;
+import io.borough.impl.flow.Reading;
 import io.borough.impl.flow.Sources;
+import io.vertx.core.Future;
 import java.util.concurrent.CompletableFuture;
 
 /** The side of a payload by which a node completes {@link Payload#sent}. Thread: any. */
@@ -34,16 +34,21 @@ public interface SentStreams {
     return failure;
   }
 
-  /** Refuses a payload, which may be null, whose items a former request has used up: they would never end again. */
-  static void requireUnspent(Payload payload) {
-    if (payload instanceof SentStreams streams) {
+  /**
+   * Refuses a payload, which may be null, with a {@linkplain Reading spent} stream.
+   *
+   * @return null when the payload may be sent. Otherwise it must be checked again once the future has succeeded
+   */
+  static Future<Void> requireUnspent(Payload payload) {
+    if (payload != null) {
       for (String name : payload.streamNames()) {
-        if (payload.stream(name) instanceof FedStream && streams.outcomeOf(name).isDone()) {
-          throw ErrorCode.INVALID_ARGUMENT.failure(
-              "the stream " + name + " was sent before: a retry needs a new payload with a new stream");
+        Reading reading = Reading.of(payload.stream(name), "the stream " + name);
+        if (reading.isDoubtfulFile()) {
+          return reading.examine("the stream " + name);
         }
       }
     }
+    return null;
   }
 
   /** Has a payload get the reports of the copy that is sent in its place. */

@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.flow.Reading;
 import io.borough.impl.flow.Releasable;
 import io.borough.impl.flow.Sources;
 import io.borough.impl.message.StreamMessages.StreamData;
@@ -23,6 +24,7 @@ import java.util.Deque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * Sends the buffers of a source as far as there is credit, and pauses the source when there is none.
@@ -43,6 +45,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private final AtomicLong unsentCost = new AtomicLong(); // of the buffers that the source has given
   private final AtomicInteger queuedEvents = new AtomicInteger(); // of the source, which wait for the context
   private volatile boolean paused = true;
+  private volatile Reading reading; // null when the source is not read, or can be read again
   private volatile IdleDeadline deadline; // null without an idle timeout
 
   private final SendCredit credit = new SendCredit();
@@ -86,10 +89,11 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       inbound.passOn(true);
     }
     try {
+      reading = source instanceof RepeatableStream ? null : Reading.of(source, "the stream");
       Sources.take(source);
       source.pause();
       source.exceptionHandler(failure -> passOn(() -> sourceFailed(failure)));
-      source.endHandler(end -> passOn(this::sourceEnded));
+      source.endHandler(end -> passOn(this::sourceExhausted));
     } catch (Throwable e) { // the source has ended or was closed
       CallerContext.run(context, () -> sourceFailed(e));
     }
@@ -100,11 +104,26 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
    * removed.
    */
   private void readSource() {
+    if (sourceFailure != null) {
+      return;
+    }
     try {
+      note(Reading::began);
       source.handler(this::read);
     } catch (Throwable e) { // the source has ended or was closed
       sourceFailed(e);
     }
+  }
+
+  private void note(Consumer<Reading> event) {
+    if (reading != null) {
+      event.accept(reading);
+    }
+  }
+
+  @Override
+  public void answered() {
+    note(Reading::succeeded);
   }
 
   /** Pauses or resumes the source. One of another thread may throw because it has ended, which is no failure. */
@@ -155,6 +174,9 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     if (buffer.length() == 0) {
       return;
     }
+    if (reading != null) {
+      reading.took(buffer.length());
+    }
     long waitingCost = unsentCost.addAndGet(SendCredit.cost(buffer.length()));
     if (isNext()) {
       add(buffer);
@@ -199,6 +221,14 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     }
   }
 
+  private void sourceExhausted() {
+    if (reading == null || reading.ended()) {
+      sourceEnded();
+    } else {
+      sourceFailed(Reading.spent("the stream"));
+    }
+  }
+
   private void sourceEnded() {
     sourceEnded = true;
     if (state.get() == State.FLOWING) { // before the first credit the reader may not exist yet
@@ -240,6 +270,9 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     }
     if (credit.isAllTaken() && endSent) {
       if (over()) {
+        if (!offered) { // a reply has no answer
+          answered();
+        }
         ended.complete();
       }
       return;

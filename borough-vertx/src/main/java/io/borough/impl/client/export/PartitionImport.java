@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.call.PartitionCalls;
+import io.borough.impl.flow.Reading;
 import io.borough.info.ExportInfo;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -52,11 +53,17 @@ public final class PartitionImport {
    */
   public Future<ExportInfo> start(byte[] replaced, Runnable permit) {
     this.permit = permit;
+    return Reading.use(in, context.owner(), reading -> read(reading, replaced));
+  }
+
+  private Future<ExportInfo> read(Reading reading, byte[] replaced) {
+    result.future().onSuccess(imported -> reading.succeeded());
     try {
       in.pause();
       in.exceptionHandler(cause -> step(() -> fail(cause)));
-      in.endHandler(ended -> step(reader::end));
+      in.endHandler(ended -> step(reading.ended() ? reader::end : () -> fail(Reading.spent("the stream"))));
       in.handler(part -> {
+        reading.took(part.length());
         Buffer own = part.copy(); // its lines are read later, and the stream may fill the buffer again
         step(() -> take(own));
       });

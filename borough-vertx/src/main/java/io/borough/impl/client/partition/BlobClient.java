@@ -14,6 +14,7 @@ import io.borough.impl.async.Environment;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.flow.Reading;
 import io.borough.impl.flow.Releasable;
 import io.borough.impl.flow.Sources;
 import io.borough.info.BlobInfo;
@@ -144,7 +145,7 @@ final class BlobClient {
 
   /** Stores a stream, with a time to live unless that is null. */
   Future<Long> put(ReadStream<Buffer> stream, Duration ttl) {
-    return new Writer(ttl).write(stream);
+    return Reading.use(stream, context.owner(), reading -> new Writer(ttl, reading).write(stream));
   }
 
   /** Returns the revision of the blob, after {@link #put} has succeeded. */
@@ -172,9 +173,11 @@ final class BlobClient {
     private int chunks;
     private long bytes;
     private final Duration ttl; // null for none
+    private final Reading reading;
 
-    Writer(Duration ttl) {
+    Writer(Duration ttl, Reading reading) {
       this.ttl = ttl;
+      this.reading = reading;
     }
 
     Future<Long> write(ReadStream<Buffer> stream) {
@@ -184,7 +187,13 @@ final class BlobClient {
       call(read, () -> {
         Sources.take(stream);
         stream.exceptionHandler(read::tryFail);
-        stream.endHandler(ended -> read.tryComplete());
+        stream.endHandler(ended -> {
+          if (reading.ended()) {
+            read.tryComplete();
+          } else {
+            read.tryFail(Reading.spent("the stream"));
+          }
+        });
         stream.handler(buffer -> call(read, () -> take(buffer, stream, read)));
         stream.resume();
       });
@@ -192,6 +201,11 @@ final class BlobClient {
           .compose(ended -> waiting.isEmpty() ? written : writeWaiting())
           .andThen(ended -> anchor.stop()) // it outlasts the transaction, which a renewal would make run again
           .compose(revision -> partition.transact(this::publish))
+          .andThen(stored -> {
+            if (stored.succeeded()) {
+              reading.succeeded();
+            }
+          })
           .recover(cause -> {
             call(read, stream::pause);
             giveBack(stream, cause);
@@ -203,6 +217,7 @@ final class BlobClient {
     }
 
     private void take(Buffer buffer, ReadStream<Buffer> stream, Promise<Void> read) {
+      reading.took(buffer.length());
       if (read.future().failed()) { // the stream could not be paused
         return;
       }

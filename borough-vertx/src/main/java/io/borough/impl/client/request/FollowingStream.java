@@ -13,6 +13,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.flow.PullStream;
+import io.borough.impl.flow.Reading;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.vertx.core.AsyncResult;
@@ -52,6 +53,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
 
   private C last; // the cursor of the last item
   private ReadStream<T> source; // null while there is none
+  private Reading reading; // of the last source
   private boolean busy; // asks for a source, or pauses before that
   private boolean subscribed; // has had a source
   private long subscribedNanos;
@@ -170,6 +172,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   }
 
   private void read(ReadStream<T> next) {
+    reading = Reading.of(next, "the stream");
     next.pause().exceptionHandler(cause -> of(next, () -> broken(cause))).endHandler(done -> of(next, this::ended));
     next.handler(item -> of(next, () -> take(item))).fetch(1);
   }
@@ -188,6 +191,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   }
 
   private void take(T item) {
+    reading.took(0);
     C cursor = cursorOf.apply(item);
     if (last != null && cursor.compareTo(last) <= 0) {
       source.fetch(1);
@@ -201,6 +205,10 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   }
 
   private void ended() {
+    if (!reading.ended()) {
+      throw Reading.spent("the stream");
+    }
+    reading.succeeded();
     source = null;
     ended = true;
     deliver();

@@ -1,0 +1,41 @@
+package io.borough.impl.flow;
+
+import io.borough.impl.async.CallerContext;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.AsyncFile;
+
+/**
+ * How much of a file lies after its read position. An {@link AsyncFile} does not tell its position, so the rest is read
+ * and counted.
+ */
+record FileRest(long bytes, long fileBytes) {
+  /**
+   * Measures a file, and leaves it where it stood, paused and without handlers.
+   *
+   * <p>A file that was paused with a buffer in its queue reads on when it is resumed, and also when it gets a handler.
+   * Both together would read parts twice, so it is first resumed without a handler. A read that is still open then
+   * moves the position, and lowers the read length by as much. So the read length does the counting.
+   */
+  static Future<FileRest> measure(AsyncFile file) {
+    Promise<Void> ended = Promise.promise();
+    file.handler(null).endHandler(null).exceptionHandler(ended::tryFail);
+    long readLength = file.getReadLength();
+    file.resume();
+    return afterOpenReads(file).compose(idle -> file.size()).compose(size -> {
+      long unread = Math.max(0, size - (readLength - file.getReadLength()));
+      file.setReadLength(unread).endHandler(ended::tryComplete).handler(buffer -> { });
+      return ended.future().compose(end -> afterOpenReads(file)).map(idle -> {
+        long bytes = size - file.getReadLength();
+        file.pause().endHandler(null).exceptionHandler(null).setReadPos(size - bytes).setReadLength(readLength);
+        return new FileRest(bytes, size);
+      });
+    });
+  }
+
+  /** Queues a read behind the file's open ones. Completes in a later task, never within a handler of the file. */
+  private static Future<Buffer> afterOpenReads(AsyncFile file) {
+    return CallerContext.returning(file.read(Buffer.buffer(), 0, 0, 1));
+  }
+}

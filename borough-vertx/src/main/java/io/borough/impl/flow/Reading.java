@@ -1,0 +1,167 @@
+package io.borough.impl.flow;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.file.AsyncFile;
+import io.vertx.core.file.FileSystemException;
+import io.vertx.core.streams.ReadStream;
+import java.util.function.Function;
+
+/**
+ * One use of an application's source by a call. A source of which a call has taken something is <i>spent</i>: its rest
+ * would pass for the whole, so later calls refuse it.
+ *
+ * <p>Two kinds of source may begin again, and neither says so. A file that was moved back shows it by giving more than
+ * was left of it. Another library's stream that a successful call has read to its end shows it by giving anything.
+ *
+ * <p>Thread: any, one at a time.
+ */
+public final class Reading {
+  /** A file's read length begins at the largest number, and no reading lowers it to this. */
+  private static final long UNLIMITED = Long.MAX_VALUE / 2;
+  private static final WeakStreamMap<Taken> SPENT = new WeakStreamMap<>();
+
+  private final ReadStream<?> source;
+  private final AsyncFile file; // that the source is or wraps; otherwise null
+  private final Taken former; // what the source has yet to show that it gives again; otherwise null
+  private final Taken taken = new Taken();
+
+  /** What a call has taken of a source. */
+  private static final class Taken {
+    private volatile boolean any;
+    private volatile long bytes;
+    private volatile long readLength; // a file's, which reading only lowers
+    private volatile boolean ended;
+    private volatile boolean succeeded;
+  }
+
+  private Reading(ReadStream<?> source, AsyncFile file, Taken former) {
+    this.source = source;
+    this.file = file;
+    this.former = former;
+  }
+
+  /**
+   * Begins a use, without touching the source.
+   *
+   * @param name for messages, such as "the stream body"
+   * @throws BoroughException {@code INVALID_ARGUMENT} when the source is known to be spent
+   */
+  public static Reading of(ReadStream<?> source, String name) {
+    ReadStream<?> inner = source;
+    for (; inner instanceof Releasable own; inner = own.wrapped()) {
+      if (SPENT.get(inner) != null) {
+        throw spent(name);
+      }
+    }
+    Taken former = inner == null ? null : SPENT.get(inner);
+    if (inner instanceof AsyncFile file) {
+      return new Reading(source, file, former == null || hasNewRange(file, former) ? null : former);
+    } else if (former != null && !(former.ended && former.succeeded)) {
+      throw spent(name);
+    }
+    return new Reading(source, null, former);
+  }
+
+  private static boolean hasNewRange(AsyncFile file, Taken former) {
+    long length = file.getReadLength();
+    return length > former.readLength || length < UNLIMITED && former.readLength >= UNLIMITED;
+  }
+
+  /** Calls a function with a new use of a source, unless the source is spent. */
+  public static <T> Future<T> use(ReadStream<?> source, Vertx vertx, Function<Reading, Future<T>> call) {
+    Reading reading;
+    try {
+      reading = of(source, "the stream");
+    } catch (BoroughException spent) {
+      return CallerContext.failed(vertx, spent);
+    }
+    if (!reading.isDoubtfulFile()) {
+      return call.apply(reading);
+    }
+    Promise<Void> checked = CallerContext.promise(vertx);
+    reading.examine("the stream").onComplete(checked);
+    return checked.future().compose(unspent -> use(source, vertx, call));
+  }
+
+  /** Returns the refusal of a spent source. */
+  public static BoroughException spent(String name) {
+    return Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
+        name + " was sent before, and what was read of it is gone: a retry needs a new stream"));
+  }
+
+  /** Notes that one of Borough's own streams was closed, so that it would never end again. */
+  static void noteClosed(ReadStream<?> own) {
+    SPENT.put(own, new Taken());
+  }
+
+  /** Notes an element of that many bytes. */
+  public void took(int bytes) {
+    if (!taken.any) {
+      taken.any = true;
+      for (ReadStream<?> each = source; each != null; each = each instanceof Releasable own ? own.wrapped() : null) {
+        SPENT.put(each, taken);
+      }
+    }
+    if (file != null) {
+      taken.bytes += bytes;
+      taken.readLength = file.getReadLength();
+    }
+  }
+
+  /** Notes that the source has got a handler which may be removed. A file reads ahead then, and drops that later. */
+  public void began() {
+    if (file != null) {
+      took(0);
+    }
+  }
+
+  /** Notes the source's end, and returns whether the source was whole, and not the rest that a former call has left. */
+  public boolean ended() {
+    taken.ended = true;
+    if (source instanceof Releasable) { // also an empty one ends only once
+      noteClosed(source);
+    }
+    try {
+      return former == null || (file == null ? taken.any : isMoreThanRest(taken.bytes, file.sizeBlocking()));
+    } catch (FileSystemException closed) {
+      return false;
+    }
+  }
+
+  /** Notes that the call has succeeded. */
+  public void succeeded() {
+    taken.succeeded = true;
+  }
+
+  private boolean isMoreThanRest(long bytes, long fileBytes) {
+    return bytes >= fileBytes || bytes > (former.ended ? 0 : Math.max(0, fileBytes - former.bytes));
+  }
+
+  /** Returns whether the source is a file that may be spent, which {@link #examine} finds out. */
+  public boolean isDoubtfulFile() {
+    return file != null && former != null;
+  }
+
+  /**
+   * Finds out where a {@linkplain #isDoubtfulFile doubtful file} stands.
+   *
+   * @return fails with {@code INVALID_ARGUMENT} when the file is spent; otherwise it counts as new from then on
+   */
+  public Future<Void> examine(String name) {
+    return Future.succeededFuture().compose(now -> FileRest.measure(file))
+        .map(rest -> file.getReadLength() >= rest.bytes() && isMoreThanRest(rest.bytes(), rest.fileBytes()))
+        .transform(movedBack -> {
+          if (movedBack.failed() || !movedBack.result()) {
+            return Future.failedFuture(spent(name));
+          }
+          SPENT.remove(file);
+          return Future.succeededFuture();
+        });
+  }
+}

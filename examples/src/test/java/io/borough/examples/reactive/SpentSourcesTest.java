@@ -1,0 +1,270 @@
+package io.borough.examples.reactive;
+
+import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Channel;
+import io.borough.ItemStream;
+import io.borough.Partition;
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.HandlerException;
+import io.borough.options.RequestOptions;
+import io.borough.testing.NodeTest;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.AsyncFile;
+import io.vertx.core.file.OpenOptions;
+import io.vertx.core.streams.ReadStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A source of which Borough has read a part is not taken for a new one, whichever call gets it. */
+@NodeTest
+class SpentSourcesTest {
+  @RegisterExtension
+  static final StreamsNode NODE = new StreamsNode();
+
+  private static final int BYTES = 3_000_000;
+  private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(20_000);
+  private static final Buffer KEY = Buffer.buffer("key");
+
+  private static volatile ReadStream<Buffer> replied;
+
+  private final List<AsyncFile> files = new ArrayList<>();
+
+  @TempDir
+  Path folder;
+
+  @BeforeAll
+  static void deploy() {
+    NODE.serve("busy", request -> Future.future(refused -> request.payload().stream("body").exceptionHandler(e -> { })
+        .handler(first -> {
+          request.payload().stream("body").pause();
+          refused.tryFail(new HandlerException(503, "BUSY", "try again"));
+        }).resume()));
+    NODE.serve("count", request -> count(request.payload().stream("body")).map(bytes -> Payload.of("" + bytes)));
+    NODE.serve("reply", request -> Future.succeededFuture(Payload.of(null).stream("body", replied)));
+  }
+
+  @AfterEach
+  void closeFiles() {
+    files.forEach(file -> await(file.close()));
+  }
+
+  private static Future<Long> count(ReadStream<Buffer> stream) {
+    Future<Long> bytes = stream.collect(Collectors.summingLong(Buffer::length));
+    stream.resume();
+    return bytes;
+  }
+
+  /** Makes a call on one context, as the files are opened. */
+  private static <T> Future<T> call(Supplier<Future<T>> action) {
+    Promise<T> result = Promise.promise();
+    NODE.vertx().runOnContext(now -> action.get().onComplete(result));
+    return result.future();
+  }
+
+  private AsyncFile file(int bytes) throws IOException {
+    Path path = Files.write(folder.resolve("file" + files.size()), new byte[bytes]);
+    files.add(await(call(() -> NODE.vertx().fileSystem().open(path.toString(), new OpenOptions()))));
+    return files.get(files.size() - 1);
+  }
+
+  private static Payload with(ReadStream<Buffer> source) {
+    return Payload.of(null).stream("body", source);
+  }
+
+  private static Future<String> send(String partition, Payload payload) {
+    return call(() -> NODE.borough().request(partition, payload, PATIENT)).map(Payload::body);
+  }
+
+  private static Payload refused(Payload payload) {
+    assertThat(failure(send("busy", payload))).hasMessageContaining("try again");
+    await(payload.sent("body").otherwiseEmpty());
+    return payload;
+  }
+
+  private static Partition partition() {
+    return NODE.borough().partition("spent");
+  }
+
+  private static void assertSpent(Future<?> call, String name) {
+    BoroughException refusal = failure(call);
+    assertThat(refusal).hasMessageContaining(name + " was sent before");
+    assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {BYTES, 100})
+  void aFileThatWasReadIsRefusedByEveryCall(int bytes) throws IOException {
+    AsyncFile file = file(bytes);
+    assertSpent(send("count", refused(with(file))), "the stream body");
+    assertSpent(send("count", with(file)), "the stream body");
+    assertSpent(send("count", with(ItemStream.of(file))), "the stream body");
+    assertSpent(call(() -> partition().putBlob(KEY, file)), "the stream");
+    assertSpent(call(() -> partition().importFrom(file)), "the stream");
+    assertThat(await(partition().blobInfo(KEY))).isNull();
+  }
+
+  @Test
+  void aFileThatWasMovedBackIsSentFromThere() throws IOException {
+    AsyncFile file = file(BYTES);
+    refused(with(file));
+    Future<Payload> again = call(() -> NODE.borough().request("count", with(file.setReadPos(0)), PATIENT));
+    assertThat(await(again).<String>body()).isEqualTo("" + BYTES);
+    assertThat(await(send("count", with(file.setReadPos(10))))).isEqualTo("" + (BYTES - 10));
+    assertThat(await(call(() -> partition().putBlob(Buffer.buffer("moved"), file.setReadPos(0))))).isEqualTo(BYTES);
+    for (int part = 0; part < 2; part++) {
+      assertThat(await(send("count", with(file.setReadPos(part * 70).setReadLength(70))))).isEqualTo("70");
+    }
+  }
+
+  @Test
+  void aSourceOfWhichNothingWasReadIsSentAgain() throws IOException {
+    AsyncFile file = file(BYTES);
+    Payload payload = with(file);
+    assertThat(failure(send("nobody", payload)).code()).isEqualTo(ErrorCode.NO_HANDLER);
+    failure(call(() -> partition().putBlob(Buffer.buffer(new byte[100_000]), file)));
+    assertThat(await(send("count", payload))).isEqualTo("" + BYTES);
+  }
+
+  @Test
+  void whatAFailedBlobOrImportHasReadIsNotSent() throws IOException {
+    AsyncFile imported = file(BYTES);
+    failure(call(() -> partition().importFrom(imported)));
+    assertSpent(send("count", with(imported)), "the stream body");
+
+    Ticks ticks = new Ticks(true);
+    Future<Long> stored = call(() -> partition().putBlob(KEY, ticks));
+    assertThat(failure(stored.recover(cause -> Future.failedFuture(ErrorCode.INTERNAL.failure("" + cause)))))
+        .hasMessageContaining("hiccup");
+    assertSpent(call(() -> partition().putBlob(KEY, ticks)), "the stream");
+  }
+
+  @Test
+  void anApplicationsOwnSourceIsRefusedAlsoAsItems() {
+    Ticks ticks = new Ticks(false);
+    refused(Payload.of(null).items("body", Object.class, ticks));
+    assertSpent(send("count", Payload.of(null).items("body", Object.class, ticks)), "the stream body");
+    assertSpent(send("count", with(ticks)), "the stream body");
+  }
+
+  @Test
+  void aSourceThatHasEndedIsSentAgainOnlyIfItBeginsAgain() {
+    Ticks ticks = new Ticks(false);
+    ticks.left = 3;
+    assertThat(await(send("count", with(ticks)))).isEqualTo("3000");
+    ticks.left = 2;
+    assertThat(await(send("count", with(ticks)))).isEqualTo("2000");
+    assertThat(failure(send("count", with(ticks)))).hasMessageContaining("was sent before");
+  }
+
+  @Test
+  void aChannelThatAFailedCallHasClosedIsRefused() {
+    Channel<Buffer> channel = Channel.create();
+    failure(send("nobody", with(channel.reader())));
+    assertSpent(send("count", with(channel.reader())), "the stream body");
+    assertSpent(call(() -> partition().putBlob(KEY, channel.reader())), "the stream");
+  }
+
+  @Test
+  void aReplyWithASpentFileFails() throws IOException {
+    replied = file(BYTES);
+    refused(with(replied));
+    assertThat(failure(call(() -> NODE.borough().request("reply", Payload.of(null), PATIENT)
+        .compose(reply -> count(reply.stream("body")))))).hasMessageContaining("was sent before");
+  }
+
+  @Test
+  void aSubscriptionRefusesTheSourceThatHasBroken() {
+    Channel<Integer> channel = Channel.create();
+    channel.write(1);
+    channel.fail(ErrorCode.UNAVAILABLE.failure("on purpose"));
+    assertSpent(call(() -> NODE.borough().<Integer, Integer>follow(0,
+        after -> Future.succeededFuture(channel.reader()), item -> item).collect(Collectors.toList())), "the stream");
+  }
+
+  /** An application's source, which gives a buffer in each task while it flows. */
+  private static final class Ticks implements ReadStream<Buffer> {
+    private final boolean fails; // after each buffer
+    private volatile int left = Integer.MAX_VALUE;
+    private volatile Handler<Buffer> handler;
+    private volatile Handler<Void> end;
+    private volatile Handler<Throwable> failure;
+    private volatile boolean flowing;
+
+    Ticks(boolean fails) {
+      this.fails = fails;
+    }
+
+    private void tick(Void now) {
+      if (!flowing || handler == null) {
+        return;
+      }
+      if (left == 0) {
+        flowing = false;
+        end.handle(null);
+        return;
+      }
+      left--;
+      handler.handle(Buffer.buffer(new byte[1_000]));
+      if (fails) {
+        failure.handle(new IOException("hiccup"));
+      }
+      NODE.vertx().runOnContext(this::tick);
+    }
+
+    @Override
+    public Ticks exceptionHandler(Handler<Throwable> next) {
+      failure = next;
+      return this;
+    }
+
+    @Override
+    public Ticks handler(Handler<Buffer> next) {
+      handler = next;
+      return this;
+    }
+
+    @Override
+    public Ticks endHandler(Handler<Void> next) {
+      end = next;
+      return this;
+    }
+
+    @Override
+    public Ticks pause() {
+      flowing = false;
+      return this;
+    }
+
+    @Override
+    public Ticks resume() {
+      flowing = true;
+      NODE.vertx().runOnContext(this::tick);
+      return this;
+    }
+
+    @Override
+    public Ticks fetch(long amount) {
+      return resume();
+    }
+  }
+}
