@@ -8,7 +8,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.file.AsyncFile;
-import io.vertx.core.file.FileSystemException;
 import io.vertx.core.streams.ReadStream;
 import java.util.function.Function;
 
@@ -127,11 +126,7 @@ public final class Reading {
     if (source instanceof Releasable) { // also an empty one ends only once
       noteClosed(source);
     }
-    try {
-      return former == null || (file == null ? taken.any : isMoreThanRest(taken.bytes, file.sizeBlocking()));
-    } catch (FileSystemException closed) {
-      return false;
-    }
+    return former == null || taken.any;
   }
 
   /** Notes that the call has succeeded. */

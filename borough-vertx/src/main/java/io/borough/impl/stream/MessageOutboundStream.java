@@ -12,6 +12,7 @@ import io.borough.impl.message.StreamMessages.StreamData;
 import io.borough.impl.message.StreamMessages.StreamEnd;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -55,6 +56,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private volatile boolean sourceEnded;
   private BoroughException sourceFailure;
   private boolean endSent;
+  private boolean examining; // whether the source is a spent file
 
   private enum State {
     /** The source has not been resumed yet. */
@@ -88,8 +90,17 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     if (source instanceof MessageInboundStream inbound) {
       inbound.passOn(true);
     }
+    attach();
+  }
+
+  private void attach() {
     try {
       reading = source instanceof RepeatableStream ? null : Reading.of(source, "the stream");
+      if (reading != null && reading.isDoubtfulFile()) {
+        examining = true;
+        reading.examine("the stream").onComplete(found -> CallerContext.runLater(context, () -> examined(found)));
+        return;
+      }
       Sources.take(source);
       source.pause();
       source.exceptionHandler(failure -> passOn(() -> sourceFailed(failure)));
@@ -99,12 +110,25 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     }
   }
 
+  private void examined(AsyncResult<Void> found) {
+    examining = false;
+    if (found.failed()) {
+      sourceFailed(found.cause());
+    } else if (!state.get().hasEnded()) {
+      attach();
+      if (state.get() == State.FLOWING) {
+        readSource();
+        send();
+      }
+    }
+  }
+
   /**
    * Sets the handler only when the reader wants data: some sources drop what they have read ahead when a handler is
    * removed.
    */
   private void readSource() {
-    if (sourceFailure != null) {
+    if (sourceFailure != null || examining) {
       return;
     }
     try {
@@ -305,7 +329,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       endSent = true;
       progress();
       streams.sendMessage(peer, new StreamEnd(streamId, seq));
-    } else if (paused && credit.available() > 0) {
+    } else if (paused && !examining && credit.available() > 0) {
       paused = false;
       callSource(source::resume);
     }

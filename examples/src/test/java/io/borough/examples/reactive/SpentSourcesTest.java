@@ -185,11 +185,15 @@ class SpentSourcesTest {
   }
 
   @Test
-  void aReplyWithASpentFileFails() throws IOException {
-    replied = file(BYTES);
-    refused(with(replied));
-    assertThat(failure(call(() -> NODE.borough().request("reply", Payload.of(null), PATIENT)
-        .compose(reply -> count(reply.stream("body")))))).hasMessageContaining("was sent before");
+  void aReplyWithASpentFileFailsUntilThatIsMovedBack() throws IOException {
+    AsyncFile file = file(BYTES);
+    replied = file;
+    refused(with(file));
+    Supplier<Future<Long>> download = () -> NODE.borough().request("reply", Payload.of(null), PATIENT)
+        .compose(reply -> count(reply.stream("body")));
+    assertThat(failure(call(download))).hasMessageContaining("was sent before");
+    file.setReadPos(0);
+    assertThat(await(call(download))).isEqualTo(BYTES);
   }
 
   @Test
