@@ -37,6 +37,7 @@ public final class RouteExchange {
   private final long maxBodyBytes;
   private final Handler<Throwable> failureHandler;
   private final Promise<Void> ended;
+  private final UpgradeBackpressure upgrade;
   private boolean awaitsContinue;
   private boolean failed; // the failure handler may take its time
   private boolean unwritten; // a part of a streamed response
@@ -59,6 +60,7 @@ public final class RouteExchange {
     this.maxBodyBytes = maxBodyBytes;
     this.failureHandler = failureHandler;
     this.ended = Contexts.promise(context);
+    this.upgrade = new UpgradeBackpressure(request, cause -> context.runOnContext(now -> fail(cause)));
   }
 
   /** Notes that the response has ended, or the client has left. Thread: any. */
@@ -70,6 +72,7 @@ public final class RouteExchange {
   public void serve(Function<RouteExchange, Future<Void>> route) {
     if (!request.isEnded()) {
       request.pause();
+      upgrade.start();
       awaitsContinue = request.version() != HttpVersion.HTTP_1_0
           && request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true);
     }
@@ -91,6 +94,7 @@ public final class RouteExchange {
   }
 
   private void drain() {
+    upgrade.stop();
     if (UnreadBodyDrain.isUnread(request)) {
       UnreadBodyDrain.start(context.owner(), request, DRAIN_MS, () -> unwritten);
     } else if (!request.isEnded()) {
@@ -146,6 +150,7 @@ public final class RouteExchange {
   private void receive(ClientBytes body) {
     request.exceptionHandler(cause -> body.fail(StreamCopy.clientLeft())).handler(chunk -> {
       receivedBytes += chunk.length();
+      upgrade.taken(chunk);
       if (receivedBytes > maxBodyBytes) {
         body.fail(bodyTooLarge());
         fail(bodyTooLarge()); // a partition's handler learns only that its stream was reset, and may never answer
@@ -198,7 +203,7 @@ public final class RouteExchange {
       response.setChunked(true);
     }
     unwritten = true;
-    return StreamCopy.start(context, body, response::write, ended.future())
+    return StreamCopy.start(context, body, this::write, ended.future())
         .compose(bytes -> length == null || Long.parseLong(length) == bytes ? also : Future.failedFuture(
             ErrorCode.STREAM_RESET.failure("the stream has " + bytes + " bytes, and Content-Length is " + length)))
         .compose(whole -> response.end())
@@ -208,6 +213,11 @@ public final class RouteExchange {
             request.connection().close();
           }
         });
+  }
+
+  private Future<Void> write(Buffer chunk) {
+    upgrade.responded(chunk.length());
+    return response.write(chunk);
   }
 
   private void fail(Throwable cause) {

@@ -7,6 +7,7 @@ import io.borough.web.BoroughWeb;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 
@@ -30,6 +31,7 @@ public final class MediaRoutes extends VerticleBase {
         borough.partition("log/" + routing.pathParam("camera")).info().map(PartitionInfo::toJson));
     router.get("/node").respond(routing -> borough.ring().map(ring ->
         JsonObject.of("id", borough.nodeId(), "nodes", ring.nodes().size(), "settled", ring.isSettled())));
-    return vertx.createHttpServer().requestHandler(router).listen(config().getInteger("http.port", 8080), "127.0.0.1");
+    return vertx.createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false)) // every body can be paused
+        .requestHandler(router).listen(config().getInteger("http.port", 8080), "127.0.0.1");
   }
 }

@@ -1,0 +1,202 @@
+package io.borough.impl.http;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.ForcedClose;
+import io.borough.impl.async.NettyChannels;
+import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpObjectDecoder;
+import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Stops a connection's reads while the body of the request that has upgraded it to HTTP/2 (h2c) waits for its reader.
+ *
+ * <p>That body still comes as HTTP/1.1, so no window of HTTP/2 limits it. Vert.x relies on those windows, and queues
+ * whatever arrives for a paused request.
+ *
+ * <p>Nor can the client widen the response's window before the body's end. A reader may wait for its own response, so
+ * the reads go on once the response has filled that window, within a bound for the whole process.
+ *
+ * <p>Vert.x also confirms the upgrade before the body's end. A client such as curl then gives the body up, and begins
+ * with HTTP/2. Its request is refused, since both sides would wait for ever.
+ *
+ * <p>Thread: any; the fields belong to the connection's event loop.
+ */
+final class UpgradeBackpressure extends ChannelDuplexHandler {
+  private static final int UPGRADE_STREAM = 1;
+  private static final long FIRST_WINDOW_BYTES = 65_535;
+  private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+  private static final int OPENING_BYTES = 256; // the preface, and the frames that a client sends with it
+  private static final long SILENCE_MS = 1_000;
+  private static final String REMEDY = ". Create the server with HttpServerOptions.setHttp2ClearTextEnabled(false)";
+  private static final long WAITING_BYTES = 256L * 1_024;
+  private static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / 4;
+  private static final AtomicLong KEPT_BYTES = new AtomicLong(); // of all connections that must go on reading
+  private static final EscapingLog LOG = new EscapingLog(UpgradeBackpressure.class);
+  private static final LogLimiter LINES = new LogLimiter(1, Duration.ofMinutes(1));
+
+  private final HttpServerRequest request;
+  private final Channel channel; // null for a request that cannot have upgraded its connection
+  private final Handler<BoroughException> refusalHandler;
+  private volatile boolean over;
+  private boolean added;
+  private boolean holding;
+  private boolean abandoned;
+  private long takenBytes;
+  private long respondedBytes;
+  private long keptBytes;
+
+  /**
+   * Creates the backpressure of any request. It does nothing for one that is no upgrade.
+   *
+   * @param refusalHandler must end the response; called on the event loop
+   */
+  UpgradeBackpressure(HttpServerRequest request, Handler<BoroughException> refusalHandler) {
+    this.request = request;
+    this.channel = request.version() == HttpVersion.HTTP_2 && !request.isSSL() && request.streamId() == UPGRADE_STREAM
+        ? NettyChannels.of(request.connection()) : null;
+    this.refusalHandler = refusalHandler;
+  }
+
+  /** Begins to watch the request's body. */
+  void start() {
+    update(() -> {
+      if (isInBody()) {
+        NettyChannels.addBeforeVertx(request.connection(), this);
+        added = true;
+      } else {
+        over = true;
+      }
+    });
+  }
+
+  /** Notes that the reader has taken a part of the body. */
+  void taken(Buffer chunk) {
+    if (channel == null || over) {
+      return;
+    }
+    int bytes = chunk.length();
+    boolean endsInOpening = chunk.getString(Math.max(0, bytes - OPENING_BYTES), bytes, "ISO-8859-1").contains(PREFACE);
+    update(() -> {
+      takenBytes += bytes;
+      if (endsInOpening) { // a body may have these bytes too, but then it goes on
+        long end = takenBytes;
+        channel.eventLoop().schedule(() -> refuseIfSilent(end), SILENCE_MS, TimeUnit.MILLISECONDS);
+      }
+    });
+  }
+
+  /** Notes that a part of the response is written. */
+  void responded(int bytes) {
+    update(() -> respondedBytes += bytes);
+  }
+
+  /** Leaves the connection to Vert.x. */
+  void stop() {
+    update(this::leave);
+  }
+
+  private void update(Runnable change) {
+    if (channel != null && !over) {
+      channel.eventLoop().execute(() -> {
+        if (!over) {
+          change.run();
+          adjust();
+        }
+      });
+    }
+  }
+
+  /** Vert.x removes the decoder of HTTP/1.1 at the body's end. */
+  private boolean isInBody() {
+    return channel.pipeline().get(HttpObjectDecoder.class) != null;
+  }
+
+  private void adjust() {
+    if (!added) {
+      return;
+    } else if (!isInBody()) {
+      leave();
+      return;
+    }
+    long excess = Math.max(0, request.bytesRead() - takenBytes - WAITING_BYTES);
+    boolean mustRead = respondedBytes >= FIRST_WINDOW_BYTES;
+    hold(excess > 0 && !mustRead);
+    if (mustRead && keep(excess) > MAX_KEPT_BYTES && excess > 0) {
+      leave();
+      refuse(ErrorCode.PAYLOAD_TOO_LARGE.failure("the body of a request that upgrades to HTTP/2 has no backpressure"
+          + " while its response streams, and such bodies may fill only " + MAX_KEPT_BYTES + " bytes" + REMEDY));
+    }
+  }
+
+  private void hold(boolean wanted) {
+    if (holding != wanted) {
+      holding = wanted;
+      channel.config().setAutoRead(!wanted);
+    }
+  }
+
+  /** Returns what all connections keep. */
+  private long keep(long bytes) {
+    long more = bytes - keptBytes;
+    keptBytes = bytes;
+    return KEPT_BYTES.addAndGet(more);
+  }
+
+  private void refuseIfSilent(long end) {
+    if (!over && request.bytesRead() == end) {
+      abandoned = true;
+      refuse(ErrorCode.INVALID_ARGUMENT.failure("the client has upgraded to HTTP/2 before the end of its request's"
+          + " body, and must use HTTP/1.1" + REMEDY));
+    }
+  }
+
+  private void refuse(BoroughException failure) {
+    if (LINES.allows()) {
+      LOG.warn("A request is refused: " + failure.getMessage());
+    }
+    refusalHandler.handle(failure);
+  }
+
+  private void leave() {
+    over = true;
+    keep(0);
+    hold(false);
+    if (added && channel.pipeline().context(this) != null) { // a closed channel has no handlers
+      channel.pipeline().remove(this);
+    }
+    added = false;
+    if (abandoned) { // Vert.x would take further requests for the rest of the body
+      ForcedClose.now(request.connection());
+    }
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext position) {
+    adjust();
+    position.fireChannelReadComplete();
+  }
+
+  @Override
+  public void read(ChannelHandlerContext position) {
+    if (!holding) { // Netty's handler of HTTP/2 asks for more after each read
+      position.read();
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext position) {
+    leave();
+    position.fireChannelInactive();
+  }
+}
