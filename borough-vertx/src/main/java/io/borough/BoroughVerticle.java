@@ -32,9 +32,10 @@ public class BoroughVerticle extends VerticleBase {
   /**
    * Creates a verticle that finds its options in {@link #config()}, as {@link Borough#shared(Vertx, JsonObject)} does.
    * A configuration that has other keys and no option fails the deployment, because a key may be misspelled.
+   * An empty one gives the default options; {@link ConfiguredBoroughVerticle} refuses it.
    */
   public BoroughVerticle() {
-    node = DeployedNode.expect(null);
+    this(null, false);
   }
 
   /**
@@ -43,11 +44,16 @@ public class BoroughVerticle extends VerticleBase {
    * @param options the node's settings; copied
    */
   public BoroughVerticle(BoroughOptions options) {
-    node = DeployedNode.expect(new BoroughOptions(Objects.requireNonNull(options, "options")));
+    this(new BoroughOptions(Objects.requireNonNull(options, "options")), false);
+  }
+
+  BoroughVerticle(BoroughOptions options, boolean needsSection) {
+    node = DeployedNode.expect(options, needsSection);
   }
 
   /**
-   * Returns the node, as {@link Borough#shared(Vertx)} does for other verticles. Thread: any.
+   * Returns the node, as {@link Borough#shared(Vertx)} does for other verticles. A call before {@link #deployments} may
+   * block while the node is created. Thread: any.
    *
    * @return the node, which may still be starting
    * @throws io.borough.error.BoroughException {@code NOT_STARTED} before this verticle's start
@@ -68,7 +74,7 @@ public class BoroughVerticle extends VerticleBase {
   }
 
   /**
-   * Starts the node.
+   * Starts the node, without blocking an event loop.
    *
    * @return completes and fails as {@link Borough#start()} does
    */

@@ -7,7 +7,7 @@
  *
  * <dl>
  *   <dt>A node</dt>
- *   <dd>{@link Borough}, {@link BoroughVerticle}</dd>
+ *   <dd>{@link Borough}, {@link BoroughVerticle}, {@link ConfiguredBoroughVerticle}</dd>
  *   <dt>Services</dt>
  *   <dd>{@link ServiceActor}, {@link Turn}, {@link ReadTurn}, {@link Shared}, {@link Internal},
  *       {@link Call}, {@link ServiceCall}, {@link Deactivation}</dd>

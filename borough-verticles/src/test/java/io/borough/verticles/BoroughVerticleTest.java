@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.BoroughProvider;
 import io.borough.BoroughVerticle;
+import io.borough.ConfiguredBoroughVerticle;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
@@ -16,8 +18,10 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.Futures;
+import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.DeployedHandlersTest.Named;
+import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -28,8 +32,12 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -68,6 +76,14 @@ class BoroughVerticleTest {
     @Override
     public Future<?> stop() {
       return vertx.timer(200);
+    }
+  }
+
+  /** Writes to the node when it stops. */
+  public static final class Saving extends VerticleBase {
+    @Override
+    public Future<?> stop() {
+      return Borough.shared(vertx).partition("p").put(KEY, KEY);
     }
   }
 
@@ -118,6 +134,8 @@ class BoroughVerticleTest {
       {"handlers": [1]}                                       | handlers[0]
       {"handlers": [{"main": "A", "instance": 2}]}            | handlers[0].instance
       {"handlers": [{"main": "A", "instances": "two"}]}       | handlers[0].instances
+      {"handlers": [{"main": "A", "instances": 0}]}           | handlers[0].instances
+      {"handlers": [{"main": "A", "instances": -1}]}          | handlers[0].instances
       {"handlers": [{"main": "A", "threadingModel": "FAST"}]} | handlers[0].threadingModel
       """)
   void badJsonFailsTheDeploymentByName(String json, String name, Vertx vertx) {
@@ -141,6 +159,103 @@ class BoroughVerticleTest {
       }
     }))).hasStackTraceContaining("no port");
     assertThat(vertx.deploymentIDs()).isEmpty();
+  }
+
+  // Vert.x runs no close hook of a failed deployment when the stop of one of its children fails.
+  @Test
+  void aNodeServesAfterAFailedDeploymentWhoseOtherHandlerCouldNotStop(Vertx vertx) {
+    BoroughOptions options = options(folder.resolve("unsaved"));
+    DeploymentOptions failing = withSlow(options);
+    failing.getConfig().getJsonArray("handlers").add(Saving.class.getName()).add("com.example.Missing");
+    assertThat(failure(vertx.deployVerticle(new BoroughVerticle(), failing))).hasMessageContaining("Missing");
+    await(vertx.deployVerticle(new BoroughVerticle(), withSlow(options.setWeight(2))).compose(id -> ask(vertx)));
+  }
+
+  @Test
+  void aNodeServesAfterTheFailedStartOfASubclassWhoseChildCouldNotStop(Vertx vertx) {
+    BoroughOptions options = options(folder.resolve("subclass"));
+    failBesideAChildThatCannotStop(vertx, options);
+    await(vertx.deployVerticle(new BoroughVerticle(), withSlow(options.setWeight(2))).compose(id -> ask(vertx)));
+  }
+
+  @Test
+  @LongTest
+  void theNodeOfAFailedSubclassStopsAlthoughItsChildCouldNot(Vertx vertx) {
+    failBesideAChildThatCannotStop(vertx, options(folder.resolve("left")));
+    Awaitility.await().atMost(Futures.PATIENCE.multipliedBy(2)).until(() -> vertx.deploymentIDs().isEmpty());
+  }
+
+  private static void failBesideAChildThatCannotStop(Vertx vertx, BoroughOptions options) {
+    assertThatThrownBy(() -> await(vertx.deployVerticle(new BoroughVerticle(options) {
+      @Override
+      public Future<?> start() {
+        return super.start().compose(up -> vertx.deployVerticle(new VerticleBase() {
+          @Override
+          public Future<?> stop() {
+            return Future.failedFuture("no database");
+          }
+        })).compose(deployed -> Future.failedFuture("no port"));
+      }
+    }))).hasStackTraceContaining("no port");
+  }
+
+  @Test
+  void aConfiguredVerticleNeedsTheObjectOfTheNode(Vertx vertx) {
+    for (JsonObject config : Arrays.asList(null, JsonObject.of(), JsonObject.of("handlers", JsonArray.of()))) {
+      assertThat(failureCode(vertx.deployVerticle(new ConfiguredBoroughVerticle(),
+          new DeploymentOptions().setConfig(config)))).isEqualTo(ErrorCode.INVALID_OPTION);
+    }
+    assertThatThrownBy(() -> Borough.shared(vertx)).hasMessageContaining("no shared node");
+  }
+
+  @Test
+  void noEventLoopLoadsTheNode(Vertx vertx) {
+    List<Boolean> onEventLoop = new CopyOnWriteArrayList<>();
+    ClassLoader watching = new ClassLoader(getClass().getClassLoader()) {
+      @Override
+      public Enumeration<URL> getResources(String name) throws IOException {
+        if (name.endsWith(BoroughProvider.class.getName())) {
+          onEventLoop.add(Context.isOnEventLoopThread());
+        }
+        return super.getResources(name);
+      }
+    };
+    await(vertx.deployVerticle(() -> new BoroughVerticle(options(folder.resolve("loaded"))),
+        new DeploymentOptions().setInstances(2).setClassLoader(watching)));
+    assertThat(onEventLoop).containsOnly(false);
+  }
+
+  @Test
+  void aSubclassHasItsNodeAsSoonAsItHasCalledTheStart(Vertx vertx) {
+    await(vertx.deployVerticle(new BoroughVerticle(options(folder.resolve("early"))) {
+      @Override
+      protected Future<?> deployments(Borough borough) {
+        assertThat(Vertx.currentContext()).isSameAs(context);
+        assertThat(Context.isOnEventLoopThread()).isTrue();
+        return vertx.deployVerticle(new Slow());
+      }
+
+      @Override
+      public Future<?> start() {
+        Future<?> started = super.start();
+        assertThat(Borough.shared(vertx)).isSameAs(borough());
+        return started;
+      }
+    }).compose(id -> ask(vertx)));
+  }
+
+  @Test
+  void aSubclassThatFailsWhileItsNodeIsCreatedLeavesNothingRunning(Vertx vertx) {
+    assertThatThrownBy(() -> await(vertx.deployVerticle(new BoroughVerticle(options(folder.resolve("sudden"))) {
+      @Override
+      public Future<?> start() {
+        super.start();
+        return Future.failedFuture("no port");
+      }
+    }))).hasStackTraceContaining("no port");
+    assertThat(vertx.deploymentIDs()).isEmpty();
+    assertThat(failureCode(Borough.shared(vertx).partition("p").get(KEY))).isIn(ErrorCode.STOPPED,
+        ErrorCode.NOT_STARTED);
   }
 
   @Test

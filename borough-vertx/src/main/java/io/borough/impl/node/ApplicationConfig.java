@@ -47,6 +47,14 @@ public final class ApplicationConfig {
     return config.containsKey(SECTION);
   }
 
+  /** Throws {@code INVALID_OPTION} unless a configuration has the node's object. */
+  static void requireSection(JsonObject config) {
+    if (config.getValue(SECTION) == null) {
+      throw ErrorCode.INVALID_OPTION.failure(SECTION + ": the configuration has no object \"" + SECTION + "\". Vert.x's"
+          + " launcher passes an empty configuration if the file of --conf is missing or is no valid JSON");
+    }
+  }
+
   private static BoroughOptions read(JsonObject config, boolean needsOptions) {
     Map<String, Object> values = new LinkedHashMap<>();
     Object section = config.getValue(SECTION);

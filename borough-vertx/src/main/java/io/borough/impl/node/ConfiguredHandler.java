@@ -48,7 +48,11 @@ record ConfiguredHandler(String place, String main, DeploymentOptions options) {
             + ": Vert.x's DeploymentOptions have no such option, or do not take this value for it");
       }
     }
-    return new ConfiguredHandler(place, main, new DeploymentOptions(fields));
+    DeploymentOptions options = new DeploymentOptions(fields);
+    if (options.getInstances() < 1) {
+      throw ErrorCode.INVALID_OPTION.failure(place + ".instances: must be at least 1, not " + options.getInstances());
+    }
+    return new ConfiguredHandler(place, main, options);
   }
 
   /** Vert.x skips unknown fields and values of other types. */

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Holds the shared node of one Vert.x. Thread: any. */
 public final class SharedNode implements Shareable {
@@ -18,18 +20,43 @@ public final class SharedNode implements Shareable {
   private Map<String, Object> options;
   private final List<Use> uses = new ArrayList<>(); // guarded by this, as their fields are
   private Future<Void> undeployed; // guarded by this; the stop by the last verticle, or null
+  private final Queue<Runnable> pendingUses = new ConcurrentLinkedQueue<>(); // no lock: event loops use both queues
+  private final Queue<Use> failedUses = new ConcurrentLinkedQueue<>();
 
   private SharedNode() {}
 
   /** Does what {@link Borough#shared(Vertx, BoroughOptions)} says. */
   public static Borough of(Vertx vertx, BoroughOptions options) {
     BoroughOptions own = checkedCopy(options);
-    return holder(vertx).getOrCreate(vertx, own);
+    return holder(vertx).afterPendingUses().getOrCreate(vertx, own);
   }
 
   /** Returns the shared node for an instance of a {@link io.borough.BoroughVerticle}. */
   static Use use(Vertx vertx, BoroughOptions options) {
     return holder(vertx).beginUse(vertx, checkedCopy(options));
+  }
+
+  /** Notes the task that calls {@link #use} for a verticle. Whoever asks for the node runs it first, perhaps again. */
+  static void addPendingUse(Vertx vertx, Runnable task) {
+    holder(vertx).pendingUses.add(task);
+  }
+
+  static void removePendingUse(Vertx vertx, Runnable task) {
+    holder(vertx).pendingUses.remove(task);
+  }
+
+  private SharedNode afterPendingUses() {
+    for (Runnable task : pendingUses) {
+      task.run();
+      pendingUses.remove(task);
+    }
+    return this;
+  }
+
+  /** Ends the uses of failed deployments, whose rollback Vert.x may have given up. */
+  static Future<Void> endFailedUses(Vertx vertx) {
+    List<Future<Void>> ends = holder(vertx).failedUses.stream().map(Use::end).toList();
+    return Future.join(ends).<Void>mapEmpty().otherwiseEmpty();
   }
 
   private static BoroughOptions checkedCopy(BoroughOptions options) {
@@ -47,7 +74,7 @@ public final class SharedNode implements Shareable {
 
   /** Does what {@link Borough#shared(Vertx)} says. */
   public static Borough of(Vertx vertx) {
-    return holder(vertx).get();
+    return holder(vertx).afterPendingUses().get();
   }
 
   private static SharedNode holder(Vertx vertx) {
@@ -113,8 +140,11 @@ public final class SharedNode implements Shareable {
     }
 
     /** Transfers the leaderships if all verticles are being undeployed, since their handlers stop before them. */
-    Future<Void> prepareEnd() {
+    Future<Void> prepareEnd(boolean hasFailed) {
       synchronized (SharedNode.this) {
+        if (hasFailed && uses.contains(this)) {
+          failedUses.add(this);
+        }
         ending = true;
         return uses.contains(this) && uses.stream().allMatch(each -> each.ending) && used instanceof AbstractNode own
             ? own.prepareStop() : Future.succeededFuture();
@@ -124,6 +154,7 @@ public final class SharedNode implements Shareable {
     Future<Void> end() {
       boolean isClosing = closeHook.isClosing();
       synchronized (SharedNode.this) {
+        failedUses.remove(this);
         if (!uses.remove(this) || !uses.isEmpty() || isClosing) {
           return Future.succeededFuture();
         }

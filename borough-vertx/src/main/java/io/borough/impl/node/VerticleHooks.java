@@ -17,6 +17,9 @@ import java.util.function.Supplier;
  * that call those two are final, and Vert.x's public API has no events of deployments. Thread: any.
  */
 final class VerticleHooks {
+  /** 15 s: as long as a node's own handlers get after a failed start. */
+  private static final long ROLLBACK_MS = 15_000;
+
   private VerticleHooks() {}
 
   /** Runs a hook when the undeployment of a context's verticle begins. The verticle's {@code stop} waits for it. */
@@ -25,6 +28,19 @@ final class VerticleHooks {
     if (parent != null) {
       parent.addChild(new Child(parent.id(), parent.deployment(), hook));
     }
+  }
+
+  /** Returns, in a hook of {@link #beforeStop}, whether Vert.x rolls a failed deployment back. */
+  static boolean hasFailed(Context context) {
+    return !context.owner().deploymentIDs().contains(context.deploymentID());
+  }
+
+  /**
+   * Closes the context of a failed deployment after a while, unless Vert.x has done that. Vert.x leaves it open, and
+   * runs none of its hooks, when the {@code stop} of a child fails.
+   */
+  static void finishRollback(Context context) {
+    Contexts.setTimer(context, ROLLBACK_MS, late -> ((ContextInternal) context).closeFuture().close());
   }
 
   /** Runs a hook after the verticle's {@code stop}, or after its start has failed. The undeployment waits for it. */
