@@ -220,6 +220,7 @@
               <executable>${java.home}/bin/java</executable>
               <commandlineArgs>
                 ${flags.quick} ${flags.java24} -Dhttp.port=${http.port} -cp %classpath ${main.class} ${main.verticle}
+                --conf conf/config.json
               </commandlineArgs>
               <inheritIo>true</inheritIo>
             </configuration>

@@ -7,9 +7,12 @@ import io.borough.options.ActorOptions;
 import io.borough.web.BoroughHealth;
 import io.borough.web.BoroughWeb;
 import io.vertx.config.ConfigRetriever;
+import io.vertx.config.ConfigRetrieverOptions;
+import io.vertx.config.ConfigStoreOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.healthchecks.HealthChecks;
 import io.vertx.ext.web.Router;
@@ -26,10 +29,16 @@ public final class MainVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    ConfigRetriever retriever = ConfigRetriever.create(vertx);
+    if (!config().containsKey("borough")) { // the launcher only warns of a file that it cannot read
+      return Future.failedFuture("The configuration has no object \"borough\": pass a valid JSON file as --conf");
+    }
+    ConfigRetriever retriever = ConfigRetriever.create(vertx, new ConfigRetrieverOptions()
+        .addStore(new ConfigStoreOptions().setType("json").setConfig(config()))
+        .addStore(new ConfigStoreOptions().setType("sys"))
+        .addStore(new ConfigStoreOptions().setType("env")));
     return retriever.getConfig().eventually(retriever::close).compose(config -> {
       borough = Borough.shared(vertx, config);
-      server = vertx.createHttpServer().requestHandler(router());
+      server = vertx.createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false)).requestHandler(router());
       return borough
           .start(() -> borough.deployService("account/*", Account.class, AccountActor::new, new ActorOptions()))
           .compose(started ->

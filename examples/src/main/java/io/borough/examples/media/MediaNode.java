@@ -1,13 +1,13 @@
 package io.borough.examples.media;
 
 import io.borough.Borough;
-import io.borough.BoroughVerticle;
+import io.borough.ConfiguredBoroughVerticle;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 
 // snippet: media-node
 /** The main verticle: a node with the options of its configuration, its handlers, and the verticles that use it. */
-public final class MediaNode extends BoroughVerticle {
+public final class MediaNode extends ConfiguredBoroughVerticle {
   @Override
   protected Future<?> deployments(Borough borough) { // before the node takes requests
     return Future.all(

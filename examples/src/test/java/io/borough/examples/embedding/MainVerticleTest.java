@@ -44,7 +44,8 @@ class MainVerticleTest {
     ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1", "-Dorg.slf4j.simpleLogger.log.io.vertx.launcher=info",
         "-Dhttp.port=" + httpPort, "-Dborough.base=127.0.0.1:" + port, "-cp", classPath(),
-        VertxApplication.class.getName(), MainVerticle.class.getName(), "--instances", "2")
+        VertxApplication.class.getName(), MainVerticle.class.getName(), "--conf", "conf/config.json",
+        "--instances", "2")
         .directory(folder.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
     command.environment().put("BOROUGH_PORT", Integer.toString(port));
     Process application = command.start();

@@ -73,7 +73,8 @@ class StarterRestartTest {
 
     void start(Path jar) throws IOException {
       ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-          "@jvm.options", "-Xlog:class+load:file=" + classes, "-Dhttp.port=" + httpPort, "-jar", "target/app.jar")
+          "@jvm.options", "-Xlog:class+load:file=" + classes, "-Dhttp.port=" + httpPort, "-jar", "target/app.jar",
+          "--conf", "conf/config.json")
           .directory(jar.getParent().getParent().toFile()).redirectErrorStream(true)
           .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
       command.environment().putAll(Map.of("BOROUGH_PORT", Integer.toString(port),

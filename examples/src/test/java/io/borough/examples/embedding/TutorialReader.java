@@ -121,7 +121,7 @@ final class TutorialReader implements AutoCloseable {
         "--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow",
         "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=warn",
         "-cp", compiled.classes() + File.pathSeparator + MainVerticleTest.classPath(),
-        VertxApplication.class.getName(), "com.example.counter.MainVerticle")
+        VertxApplication.class.getName(), "com.example.counter.MainVerticle", "--conf", "conf/config.json")
         .directory(project.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     Awaitility.await().atMost(LIMIT).until(() -> !application.isAlive()
         || Files.readString(log).contains(started) && http.send("GET", "/ready", null).status() == 200);

@@ -4,8 +4,8 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.BoroughVerticle;
 import io.borough.Channel;
+import io.borough.ConfiguredBoroughVerticle;
 import io.borough.Payload;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
@@ -40,7 +40,8 @@ class BareLauncherTest {
   void theNodeIsTheMainVerticleWithTheFileOfTheGuide(Vertx vertx) throws IOException, InterruptedException {
     String page = Files.readString(Path.of("..", "docs", "guide", "embedding.md"));
     int start = page.indexOf('{', page.indexOf("$ cat node.json"));
-    assertServes(vertx, BoroughVerticle.class, new JsonObject(page.substring(start, page.indexOf("$ java", start))));
+    assertServes(vertx, ConfiguredBoroughVerticle.class,
+        new JsonObject(page.substring(start, page.indexOf("$ java", start))));
   }
 
   @Test

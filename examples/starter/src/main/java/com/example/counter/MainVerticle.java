@@ -2,9 +2,12 @@ package com.example.counter;
 
 import io.borough.Borough;
 import io.vertx.config.ConfigRetriever;
+import io.vertx.config.ConfigRetrieverOptions;
+import io.vertx.config.ConfigStoreOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;
 
@@ -14,7 +17,13 @@ public final class MainVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    ConfigRetriever retriever = ConfigRetriever.create(vertx);
+    if (!config().containsKey("borough")) { // the launcher only warns of a file that it cannot read
+      return Future.failedFuture("The configuration has no object \"borough\": pass a valid JSON file as --conf");
+    }
+    ConfigRetriever retriever = ConfigRetriever.create(vertx, new ConfigRetrieverOptions()
+        .addStore(new ConfigStoreOptions().setType("json").setConfig(config()))
+        .addStore(new ConfigStoreOptions().setType("sys"))
+        .addStore(new ConfigStoreOptions().setType("env")));
     // Two steps run on a worker: they load many classes, which takes seconds on a busy machine.
     Future<JsonObject> retrieved = vertx.executeBlocking(retriever::getConfig).compose(reading -> reading);
     return retrieved.eventually(retriever::close).compose(config -> vertx.executeBlocking(() -> create(config))
@@ -25,7 +34,8 @@ public final class MainVerticle extends VerticleBase {
 
   private Borough create(JsonObject config) {
     Borough borough = Borough.shared(vertx, config);
-    server = vertx.createHttpServer().requestHandler(Routes.of(vertx, borough));
+    server = vertx.createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false)) // every body can be paused
+        .requestHandler(Routes.of(vertx, borough));
     return borough;
   }
 
