@@ -93,9 +93,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
   /** Returns why a request cannot be queued, or null. */
   private BoroughException refusalOf(TurnRequest request) {
     try {
-      if (isFullFor(request)) {
-        failExpired();
-      }
+      failExpired(); // they would count as a wait, and take room
       return !isFullFor(request) ? admission.refusalOfArrival(request) : ErrorCode.OVERLOADED.failure(
           queue.size() + " requests of " + queue.bytes() + " bytes to partition " + name + " wait already");
     } catch (BoroughException e) { // the node has stopped, and has no budget

@@ -89,8 +89,8 @@ abstract class OverloadContract {
       return Vertx.currentContext().owner().timer(turnMs()).onComplete(over -> count(sinceNanos)).mapEmpty();
     } else if (what.equals("callback")) {
       return Vertx.currentContext().owner().timer(1).compose(over -> work("block"));
-    } else if (what.equals("long")) {
-      return Vertx.currentContext().owner().timer(3_000).mapEmpty();
+    } else if (what.startsWith("poll ")) {
+      return Vertx.currentContext().owner().timer(Long.parseLong(what.split(" ")[1])).mapEmpty();
     }
     return Future.succeededFuture();
   }
@@ -128,7 +128,7 @@ abstract class OverloadContract {
     return share;
   }
 
-  private void assertThatItCopes(OpenLoad load, String what) {
+  final void assertThatItCopes(OpenLoad load, String what) {
     assertThat(shareOf(load, what)).as("the share of the capacity that is answered in time").isGreaterThan(0.85);
     assertThat(load.failed()).as("the requests that were neither answered nor refused")
         .isLessThanOrEqualTo(load.answered() / 50);

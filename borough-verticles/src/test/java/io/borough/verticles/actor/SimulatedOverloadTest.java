@@ -19,6 +19,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,21 +83,139 @@ class SimulatedOverloadTest extends OverloadContract {
   @ParameterizedTest
   @ValueSource(strings = {"actor/%d", "handled/%d"})
   void moreLongCallsThanAreBegunAtOnceAreAllAnswered(String partitions) {
-    assertThatAllAreAnswered(2_500, number -> send(partitions.formatted(number), "long"));
+    assertThatAllAreAnswered(2_500, number -> send(partitions.formatted(number), "poll 3000"));
+  }
+
+  /** Polls of one length end at the steady rate at which they have begun. */
+  @ParameterizedTest
+  @CsvSource({"handled/%d, 3000, 5000, 15000, 0", "actor/%d, 3000, 5000, 15000, 0", "handled/%d, 3000, 8000, 8000, 0",
+      "handled/one, 4000, 2500, 2500, 0", "handled/%d, 2500, 100, 12000, 300",
+      "handled/%d, 3000, 1000, 1000, 0"})
+  void longPollsKeepNoQuickRequestOut(String partitions, int polls, int leastMs, int mostMs, int quickMs) {
+    assertThatNoneIsKeptOut(partitions, polls, leastMs, mostMs, quickMs);
+  }
+
+  @Test
+  void longPollsThatBeginAsAFewKeepNoQuickRequestOut() {
+    poll("handled/few%d", 16, 4_000, 4_000);
+    vertx().setPeriodic(50, due -> send("handled/quick", "cheap"));
+    pass(5_000);
+    assertThatNoneIsKeptOut("handled/%d", 3_000, 4_000, 4_000, 0);
+  }
+
+  private void assertThatNoneIsKeptOut(String partitions, int polls, int leastMs, int mostMs, int quickMs) {
+    Callers pollers = poll(partitions, polls, leastMs, mostMs);
+    pass(mostMs);
+    RequestOptions soon = new RequestOptions().setTimeoutMs(1_000);
+    OpenLoad quick = OpenLoad.run(vertx(), scenario, Duration.ofSeconds(3), 30, number -> borough.request(
+        partitions.formatted(polls + number), Payload.of(quickMs == 0 ? "cheap" : "poll " + quickMs), soon));
+    assertThat(quick.refused() + quick.failed()).as("%s", quick).isZero();
+    assertThat(pollers.failures).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"block", "callback"})
+  void anOverloadAmongLongPollsIsRefused(String what) {
+    poll("handled/%d", 1_500, 40_000, 50_000);
+    pass(9_000);
+    assertThatItCopes(load(3, number -> send("handled/" + number, what)), what + " among long polls");
+  }
+
+  /** The calls wait as long polls do, but each further one would wait longer. */
+  @Test
+  void callsThatQueueForAPoolAreAnsweredAtItsCapacity() {
+    List<Future<Void>> connections = new ArrayList<>(Collections.nCopies(20, Future.succeededFuture()));
+    borough.requestHandler(request -> {
+      connections.add(connections.remove(0).compose(free -> vertx().timer(50)));
+      return connections.get(19).mapEmpty();
+    });
+    OpenLoad load = OpenLoad.run(vertx(), scenario, loadTime(), 1_200, number -> send("handled", ""));
+    assertThat(load.shareOfCapacity(50_000_000 / 20)).as("%s", load).isGreaterThan(0.9);
+    assertThat(load.failed()).as("%s", load).isLessThan(load.refused() / 10);
+  }
+
+  private Callers poll(String partitions, int polls, int leastMs, int mostMs) {
+    Callers pollers = new Callers(mostMs + 2_000);
+    for (int i = 0; i < polls; i++) {
+      String partition = partitions.formatted(i);
+      String what = "poll " + (leastMs + i * 7_919 % (mostMs - leastMs + 1));
+      vertx().setTimer(1 + (long) i * Math.min(leastMs, 8_000) / polls, due -> pollers.add(partition, what));
+    }
+    return pollers;
+  }
+
+  private void pass(long ms) {
+    scenario.until(Duration.ofMillis(ms).plusSeconds(20), vertx().timer(ms)::isComplete);
+  }
+
+  /** Callers who send their next request when they have an answer, and give up at their first failure. */
+  private final class Callers {
+    private final List<String> failures = new ArrayList<>();
+    private final RequestOptions options;
+
+    Callers(long timeoutMs) {
+      options = new RequestOptions().setTimeoutMs(timeoutMs);
+    }
+
+    void add(String partition, String what) {
+      borough.request(partition, Payload.of(what), options)
+          .onComplete(answer -> add(partition, what), failure -> failures.add(failure.getMessage()));
+    }
   }
 
   @ParameterizedTest
   @CsvSource({"9, 500", "3, 1500"})
   void callersWhoseRequestsAllEndJustInTimeAreNotRefused(int callers, long turnMs) {
-    scenario.await(borough.deployActor("slow", () -> new PartitionActor() {
-      @Override
-      public Future<Payload> turn(Turn turn) {
-        return vertx().timer(turnMs).mapEmpty();
-      }
-    }, new ActorOptions()));
+    String what = "poll " + turnMs;
+    assertThatAllAreAnswered(callers, number -> send("actor/slow", what)
+        .compose(first -> send("actor/slow", what)).compose(second -> send("actor/slow", what)));
+  }
 
-    assertThatAllAreAnswered(callers,
-        number -> send("slow", "").compose(first -> send("slow", "")).compose(second -> send("slow", "")));
+  /** The callers wait 16.5 to 18 s of their 20 s. The first probes come before the wait can be estimated. */
+  @ParameterizedTest
+  @CsvSource({"actor/slow, 33, poll 500, 1, 1000", "actor/slow, 36, poll 500, 5, 3000",
+      "actor/slow, 33, poll 500, 40, 300", "actor/%d, 680, block, 3, 1000", "handled/%d, 680, block, 3, 2000"})
+  void impatientCallersGetNoPatientOneRefused(String partitions, int callers, String what, int probes, int probeMs) {
+    Callers patient = new Callers(20_000);
+    for (int i = 0; i < callers; i++) {
+      patient.add(partitions.formatted(i), what);
+    }
+    List<Future<Payload>> probed = new ArrayList<>();
+    for (int round = 0; round < 15; round++) {
+      pass(round == 0 ? 200 : 3_000);
+      for (int i = 0; i < probes; i++) {
+        probed.add(borough.request(partitions.formatted(callers + i), Payload.of(what),
+            new RequestOptions().setTimeoutMs(probeMs + probeMs * i / probes)));
+      }
+    }
+    assertThat(patient.failures).isEmpty();
+    assertThat(probed).noneMatch(Future::succeeded);
+  }
+
+  @Test
+  void anImpatientCallerDoesNotProlongTheOverloadOfPatientOnes() {
+    RequestOptions soon = new RequestOptions().setTimeoutMs(100);
+    Callers early = new Callers(5_000);
+    for (int i = 0; i < 4; i++) {
+      early.add("actor/slow", "poll 500");
+    }
+    vertx().setPeriodic(1_000, due -> borough.request("actor/slow", Payload.of("cheap"), soon));
+    OpenLoad overload = OpenLoad.run(vertx(), scenario, Duration.ofSeconds(5), 100, n -> send("actor/hot", "wait"));
+    assertThat(overload.refused()).isPositive();
+    pass(6_000);
+    Callers later = new Callers(5_000);
+    for (int i = 0; i < 5; i++) {
+      later.add("actor/slow", "poll 500");
+    }
+    pass(15_000);
+    assertThat(early.failures).isEmpty();
+    assertThat(later.failures).isEmpty();
+  }
+
+  @Test
+  void anOverloadOfCallersWithManyTimeoutsIsRefused() {
+    assertThatItCopes(load(3, number -> borough.request(spread(number), Payload.of("block"),
+        new RequestOptions().setTimeoutMs(2_000 + number * 7_919 % 3_000))), "many timeouts");
   }
 
   @Test
@@ -156,7 +275,7 @@ class SimulatedOverloadTest extends OverloadContract {
   void sendsWhoseTurnsAreSlowWithoutAnOverloadKeepTheirWindow() {
     scenario.await(borough.expose("actors", "actor/*", new BusOptions().setTimeoutMs(8_000)));
     for (int i = 0; i < 1_200; i++) {
-      vertx().eventBus().send("actors", "long", new DeliveryOptions().addHeader("partition", spread(i)));
+      vertx().eventBus().send("actors", "poll 3000", new DeliveryOptions().addHeader("partition", spread(i)));
     }
     scenario.until(Duration.ofSeconds(10), () -> effects.get() == 1_200);
   }

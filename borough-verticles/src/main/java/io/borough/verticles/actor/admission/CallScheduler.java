@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
  * request. Several schedulers on one thread share it evenly, because each has a round of its own.
  *
  * <p>The margins of {@link Lateness} also refuse requests that would end just in time. So they apply only during an
- * overload, which begins with a request that its wait alone makes late, and lasts while requests are refused.
+ * overload, which begins with a request that its wait alone makes late, and lasts while requests are refused. It is an
+ * overload for that request's timeout: it says nothing about longer ones, and shorter ones do not prolong it.
  *
  * <p>Thread: the context. Bound: each waiter has a request that counts in the {@link RequestLimit}.
  */
@@ -37,6 +38,7 @@ public final class CallScheduler {
   private int begunByNext;
   private long entries; // into the application's code
   private long overloadEndNanos;
+  private long overloadTimeoutNanos; // of the request that began the overload
   private boolean moving; // a task is posted that moves the line
   private boolean awaitsRound;
   private boolean awaitsLook;
@@ -54,7 +56,7 @@ public final class CallScheduler {
   /**
    * Creates a scheduler without calls.
    *
-   * @param maxOpen the most calls that are open while they make progress
+   * @param maxOpen the most open calls that count
    */
   public CallScheduler(Context context, Ticker ticker, int maxOpen) {
     this.context = context;
@@ -73,7 +75,7 @@ public final class CallScheduler {
   /** Returns why a request that has just arrived, and is expected to wait for a time, is refused; or null. */
   public BoroughException refusalOfArrival(long waitNanos, long remainingNanos) {
     return Lateness.refusesArrival(waitNanos, calls.nanos(), remainingNanos)
-        && extendOverload(Lateness.wouldExpire(waitNanos, remainingNanos))
+        && isOverloaded(remainingNanos, Lateness.wouldExpire(waitNanos, remainingNanos))
         ? Lateness.wouldWait(waitNanos, remainingNanos) : null;
   }
 
@@ -93,18 +95,23 @@ public final class CallScheduler {
     }
     long waitedNanos = ticker.nanos() - arrivedNanos;
     return Lateness.refusesBegin(neededNanos, waitedNanos, remainingNanos)
-        && extendOverload(Lateness.isExpiring(waitedNanos, remainingNanos))
+        && isOverloaded(waitedNanos + remainingNanos, Lateness.isExpiring(waitedNanos, remainingNanos))
         ? Lateness.hasWaited(waitedNanos, remainingNanos) : null;
   }
 
-  /** Extends an overload that lasts or begins now, and returns whether there is one. */
-  private boolean extendOverload(boolean begins) {
+  /** Returns whether an overload lasts or begins for a request that is within the margins, and extends it. */
+  private boolean isOverloaded(long timeoutNanos, boolean begins) {
     long nowNanos = ticker.nanos();
-    boolean overloaded = begins || nowNanos - overloadEndNanos < 0;
-    if (overloaded) {
+    if (nowNanos - overloadEndNanos >= 0 || Lateness.isLonger(timeoutNanos, overloadTimeoutNanos)) {
+      if (!begins) {
+        return false;
+      }
+      overloadTimeoutNanos = timeoutNanos;
+    }
+    if (!Lateness.isLonger(overloadTimeoutNanos, timeoutNanos)) {
       overloadEndNanos = nowNanos + OVERLOAD_NANOS;
     }
-    return overloaded;
+    return true;
   }
 
   /** Returns whether a waiter may begin a call now. */
@@ -210,7 +217,7 @@ public final class CallScheduler {
 
   /** One call, from its beginning until it has its answer. */
   public final class Call {
-    private final long generation;
+    private final long number;
     private final long begunNanos;
     private long entry; // the number of its last entry into the application's code
     private long enteredNanos;
@@ -220,8 +227,8 @@ public final class CallScheduler {
     private boolean answered;
     private boolean ended;
 
-    private Call(long generation, long begunNanos) {
-      this.generation = generation;
+    private Call(long number, long begunNanos) {
+      this.number = number;
       this.begunNanos = begunNanos;
     }
 
@@ -240,7 +247,7 @@ public final class CallScheduler {
       if (answers && !prepared && !ended) {
         prepared = true;
         preparedNanos = enteredNanos;
-        budget.prepared(generation);
+        budget.prepared(number);
         moveLater(); // on a virtual thread the code may wait, and others run meanwhile
       }
       entry = ++entries;
@@ -277,9 +284,9 @@ public final class CallScheduler {
         calls.add(nowNanos - begunNanos, nowNanos);
         preparedCalls.add(nowNanos - preparedNanos, nowNanos);
       } else {
-        budget.prepared(generation);
+        budget.prepared(number);
       }
-      budget.end(generation);
+      budget.end(number);
       moveLater();
     }
   }

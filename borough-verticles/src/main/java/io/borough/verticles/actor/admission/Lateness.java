@@ -26,6 +26,11 @@ public final class Lateness {
     return remaining < waited / 19;
   }
 
+  /** Returns whether a timeout exceeds another by over a twentieth. Equal ones differ by their requests' ways here. */
+  static boolean isLonger(long timeout, long other) {
+    return timeout - other > other / 20;
+  }
+
   /**
    * Returns whether a request is refused when it arrives. A fifth of its time is left for the error of the estimates.
    *

@@ -2,6 +2,8 @@ package io.borough.verticles.actor.admission;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -13,7 +15,9 @@ import java.util.concurrent.TimeUnit;
  *       counts with the mean of the former ones.
  *   <li>The open calls have a limit. It falls when they make the context lag, as they do by using the thread in their
  *       callbacks, which cannot be timed.
- *   <li>Calls that make no progress stop counting, because they may wait for those that have not begun.
+ *   <li>The open calls count only while they move like a queue, as those do that wait for the log or a pool. If none
+ *       progresses, or the oldest does not end, they wait for a time, an event, or a call that has not begun. Then the
+ *       limit applies to the calls that begin between two looks.
  * </ul>
  *
  * <p>A mistake here only delays a call, so these estimates follow each measurement. Thread: the context.
@@ -22,18 +26,26 @@ final class ThreadBudget {
   static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   /** A task that waits so long for the context waits for more than the rounds of its schedulers. */
   static final long LONG_LAG_NANOS = 4 * ROUND_NANOS;
-  static final int LEAST_LIMIT = 16;
 
+  private static final int LEAST_LIMIT = 16;
   private static final long SHORT_LAG_NANOS = ROUND_NANOS / 2;
   private static final int FIRST_CALLS = 64; // that begin before any has been timed
   private static final int AVERAGED_CALLS = 32;
+  /** An age in looks, so that a stall makes no call old. It passes before a {@link QueuePace} has an estimate. */
+  private static final int OLD_LOOKS = 8;
 
   private final int maxOpen;
+  private final Map<Long, Long> lookOfCall = new LinkedHashMap<>(); // when each open call began, the oldest first
   private long limit; // of the open calls
   private long costNanos = ROUND_NANOS / FIRST_CALLS; // the thread's time for a call
   private long timedCalls;
   private long spentNanos; // in this round
-  private long generation; // the calls of earlier ones do not count
+  private long begun;
+  private long firstCounted; // the calls with lower numbers do not count
+  private long looks;
+  private long oldest = -1; // the number of the oldest open call at the last look
+  private long oldestSince; // the look that first found it the oldest
+  private boolean polling;
   private int open;
   private int preparing; // those of the open calls that have not reached the application's code
   private long watchedNanos; // the fields below are about the time since then
@@ -56,16 +68,17 @@ final class ThreadBudget {
     return calls * costNanos < ROUND_NANOS;
   }
 
-  /** Counts a call, and returns the generation by which its further steps are noted. */
+  /** Counts a call, and returns the number by which its further steps are noted. */
   long begin() {
     open++;
     preparing++;
-    return generation;
+    lookOfCall.put(begun, looks);
+    return begun++;
   }
 
   /** Notes that a call reaches the application's code, or ends without doing so. */
-  void prepared(long of) {
-    preparing -= of == generation ? 1 : 0;
+  void prepared(long call) {
+    preparing -= call >= firstCounted ? 1 : 0;
     progressed = true;
     assert preparing >= 0 || broken("more calls are prepared than have begun");
   }
@@ -80,8 +93,9 @@ final class ThreadBudget {
     costNanos += (nanos - costNanos) / Math.min(++timedCalls, AVERAGED_CALLS);
   }
 
-  void end(long of) {
-    open -= of == generation ? 1 : 0;
+  void end(long call) {
+    lookOfCall.remove(call);
+    open -= call >= firstCounted ? 1 : 0;
     progressed = true;
     assert open >= preparing || broken(preparing + " of " + open + " open calls are being prepared");
   }
@@ -105,7 +119,7 @@ final class ThreadBudget {
 
   /** Returns whether a look could change anything, although no call waits. */
   boolean needsLook() {
-    return open > LEAST_LIMIT || limit < maxOpen;
+    return lookOfCall.size() > 1 || limit < maxOpen;
   }
 
   /** Begins the time that the next {@link #look} judges. */
@@ -130,10 +144,26 @@ final class ThreadBudget {
     } else if (lagNanos >= LONG_LAG_NANOS && Math.max(longestGapNanos, nowNanos - lastAnswerNanos) < lagNanos / 2) {
       limit = Math.min(limit, Math.max(LEAST_LIMIT, answers * ROUND_NANOS / (nowNanos - watchedNanos)));
     }
-    if (!progressed) {
-      generation++;
+    lookAtOldest();
+    if (!progressed || polling && lagNanos < SHORT_LAG_NANOS) {
+      firstCounted = begun;
       open = 0;
       preparing = 0;
     }
+  }
+
+  /**
+   * The head of a queue keeps ending, however long the queue is. So do polls of one length, but only after the first of
+   * them has stayed the oldest call for that length. So that begins the polling, which lasts while any call is old.
+   */
+  private void lookAtOldest() {
+    looks++;
+    long first = lookOfCall.isEmpty() ? begun : lookOfCall.keySet().iterator().next();
+    if (first != oldest) {
+      oldest = first;
+      oldestSince = looks;
+    }
+    polling = looks - lookOfCall.getOrDefault(first, looks) >= OLD_LOOKS
+        && (polling || looks - oldestSince >= OLD_LOOKS);
   }
 }

@@ -3,6 +3,8 @@ package io.borough.verticles.actor.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.UnitTest;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.junit.jupiter.api.Test;
 
 @UnitTest
@@ -10,23 +12,24 @@ class ThreadBudgetTest {
   private static final long MS = 1_000_000;
 
   private final ThreadBudget budget = new ThreadBudget(1_024);
-  private long generation;
+  private final Deque<Long> open = new ArrayDeque<>();
 
   /** Begins calls while there is room, and returns their number. */
   private int fill() {
     int begun = 0;
     for (; budget.hasRoom(); begun++) {
-      generation = budget.begin();
+      open.add(budget.begin());
     }
     return begun;
   }
 
   private void finish(int calls, long eachMs) {
     for (int i = 0; i < calls; i++) {
-      budget.prepared(generation);
+      long call = open.remove();
+      budget.prepared(call);
       budget.spent(eachMs * MS);
       budget.timed(eachMs * MS);
-      budget.end(generation);
+      budget.end(call);
     }
   }
 
@@ -57,7 +60,7 @@ class ThreadBudgetTest {
 
   @Test
   void aVerySlowFirstCallIsSoonForgotten() {
-    generation = budget.begin();
+    open.add(budget.begin());
     finish(1, 2_000);
     budget.nextRound();
     assertThat(fill()).isOne();
@@ -77,13 +80,39 @@ class ThreadBudgetTest {
     finish(1, 0);
     budget.look(100 * MS, 100 * MS);
     assertThat(fill()).isOne();
-    long former = generation;
+    long former = open.element();
     budget.watch(100 * MS);
     budget.look(200 * MS, 200 * MS);
     assertThat(fill()).isEqualTo(1_024);
     budget.prepared(former);
     budget.end(former);
     assertThat(fill()).isZero();
+  }
+
+  @Test
+  void aLongQueueCountsUntilItsOldestCallStaysAndAgainWhenNoCallIsOld() {
+    finish(fill(), 0);
+    fill();
+    for (int looks = 0; looks < 30; looks++) {
+      assertThat(roomAfterOneEnds()).isOne();
+    }
+    long staying = open.remove();
+    for (int looks = 0; looks < 7; looks++) {
+      assertThat(roomAfterOneEnds()).isOne();
+    }
+    assertThat(roomAfterOneEnds()).isEqualTo(1_024);
+    budget.end(staying);
+    assertThat(roomAfterOneEnds()).isEqualTo(1_024);
+    finish(open.size(), 0);
+    fill();
+    assertThat(roomAfterOneEnds()).isOne();
+  }
+
+  private int roomAfterOneEnds() {
+    budget.watch(0);
+    finish(1, 0);
+    budget.look(100 * MS, 100 * MS);
+    return fill();
   }
 
   @Test
