@@ -48,7 +48,8 @@ class SimulatedLagsTest {
 
   private Future<Payload> turn(Turn turn) {
     if (turn.timer() != null || turn.partition().equals("p/receiver")) {
-      done.add(turn.partition());
+      String partition = turn.partition();
+      turn.onCommit(revision -> done.add(partition)); // a deposed leader may run the turn in vain
     } else {
       turn.put(KEY, KEY, SOON).setTimer("timer", SOON, BODY).sendAfter(SOON, "p/receiver", BODY);
     }
