@@ -584,8 +584,8 @@ class StreamingRoutesTest {
   void aServerThatGoesAwayClosesItsSocketsWith1001AndFailsTheirStreams(Ending ending, ThreadingModel threads,
       Vertx vertx) {
     Supplier<Future<Void>> goAway = serveUntil(ending, threads, vertx);
-    sockets = vertx.createWebSocketClient( // as browsers ask for, and with further handlers on the connection
-        new WebSocketClientOptions().setTryUsePerMessageCompression(true));
+    // Browsers ask for compression, which puts further handlers on the connection.
+    sockets = vertx.createWebSocketClient(new WebSocketClientOptions().setTryUsePerMessageCompression(true));
     AtomicLong replied = new AtomicLong();
     WebSocket socket = connect("/logs/gone/socket", new ArrayList<>())
         .handler(chunk -> replied.addAndGet(chunk.length()));
