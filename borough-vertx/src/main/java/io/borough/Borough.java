@@ -812,7 +812,8 @@ public interface Borough {
    * @param pattern the beginning of names followed by {@code *}, or one name, which then needs no header
    * @param options copied
    * @return completes when the address is registered, or at once while this node does not run. Fails with
-   *     {@code INVALID_ARGUMENT} when this Vert.x serves the address with another pattern or other options
+   *     {@code INVALID_ARGUMENT} when this Vert.x serves the address with another pattern or other options, or
+   *     when generated proxies cannot call a method of a service that the pattern has on this node
    */
   default Future<ExposedAddress> expose(String address, String pattern, BusOptions options) {
     return Unimplemented.future(this, "expose");

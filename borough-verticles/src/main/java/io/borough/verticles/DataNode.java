@@ -456,8 +456,18 @@ final class DataNode extends AbstractNode {
   }
 
   @Override
+  protected void checkProxies(String pattern) {
+    registry.checkProxies(pattern);
+  }
+
+  @Override
   public Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
       DeploymentOptions deploymentOptions) {
+    try {
+      client.exposed().proxyPatterns().forEach(exposed -> registry.checkProxies(exposed, partitions, actor));
+    } catch (BoroughException e) {
+      return Future.failedFuture(e);
+    }
     Supplier<Future<String>> deploy =
         () -> deployer.remembering(() -> deployer.deployActors(partitions, actor, deploymentOptions));
     return actor instanceof ServiceSupplier ? deploy.get() // deployService knows the application's supplier

@@ -24,7 +24,8 @@ final class OwnJson {
     if (!DataObjects.isDeclared(type)) {
       return false;
     }
-    Question question = new Question(JsonMappers.current(), Elements.classOf(type), DataObjects.isResult(type));
+    // An object that Jackson reads keeps that form, even if Jackson cannot write it: callers have sent and stored it.
+    Question question = new Question(JsonMappers.current(), Elements.classOf(type), DataObjects.isTextResult(type));
     Boolean answer = ANSWERS.get(question);
     if (answer == null) {
       answer = !isReadable(question);

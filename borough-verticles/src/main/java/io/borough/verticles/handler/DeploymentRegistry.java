@@ -19,6 +19,7 @@ import io.borough.impl.message.MembershipMessages.PatternVersion;
 import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.schema.OldForms;
 import io.borough.impl.service.DescribedActors;
+import io.borough.impl.service.ProxyRefusals;
 import io.borough.impl.service.ServiceSupplier;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
@@ -48,6 +49,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The handlers, actors and functions that are deployed on this node, by the patterns of partitions. Thread: any. */
 public final class DeploymentRegistry {
@@ -390,6 +392,23 @@ public final class DeploymentRegistry {
   public Class<?> serviceOf(String partition) {
     return find(partition) instanceof Actors actors && actors.actor() instanceof DescribedActors described
         ? described.service() : null;
+  }
+
+  /** Checks by {@link ProxyRefusals} the deployed services that the pattern of an address reaches. */
+  public void checkProxies(String exposed) {
+    deployments.forEach((pattern, each) -> {
+      if (each instanceof Actors actors) {
+        checkProxies(exposed, pattern, actors.actor());
+      }
+    });
+  }
+
+  /** Checks one service, which need not be deployed yet, if the pattern of an address reaches it. */
+  public void checkProxies(String exposed, String pattern, Supplier<? extends PartitionActor> actor) {
+    if (actor instanceof DescribedActors described && NamePattern.isValid(pattern) && ProxyRefusals.reaches(exposed,
+        pattern, Stream.concat(deployments.keySet().stream(), Stream.of(pattern)).toList())) {
+      ProxyRefusals.check(described);
+    }
   }
 
   /** Returns the methods of a partition's typed service, or null when this node does not know of one. */

@@ -55,6 +55,11 @@ public final class BusTypes {
     return null;
   }
 
+  /** Returns whether a header says that an exposed address asks. No other way into the cluster passes it on. */
+  public static boolean marksAddress(String name, String value) {
+    return name.equalsIgnoreCase(CALL) && (value.equals(EXPOSED) || value.equals(PROXY));
+  }
+
   /** Returns an element that was read from JSON as one of the {@link #SCALARS}, if that is its declared class. */
   public static Object asScalar(Object element, Class<?> declared) {
     if (element == null || declared.isInstance(element) || !SCALARS.containsKey(declared)) {

@@ -88,10 +88,10 @@ public final class DataObjects {
     return form != null && (form.isArgument || form.isResult);
   }
 
-  /** Returns whether a service's method returns the data objects of a type. */
-  public static boolean isResult(Type type) {
+  /** Returns whether a service's method returns the data objects of a type, and their JSON is text. */
+  public static boolean isTextResult(Type type) {
     Form form = formOf(type);
-    return form != null && form.isResult;
+    return form != null && form.isResult && form.writer.getReturnType() == String.class;
   }
 
   /** Returns the JSON of a value whose type {@link #includes} data objects; not of null. */

@@ -1,6 +1,7 @@
 package io.borough.impl.http;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.codec.BusTypes;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import java.util.Map;
@@ -21,7 +22,8 @@ public final class PassedHeaders {
       try {
         if (name.equalsIgnoreCase(HttpHeaders.CONTENT_TYPE.toString())) {
           to.set(name, header.getValue());
-        } else if (isOwn(name) || name.regionMatches(true, 0, "X-", 0, 2)) {
+        } else if (isOwn(name) ? !BusTypes.marksAddress(name, header.getValue())
+            : name.regionMatches(true, 0, "X-", 0, 2)) {
           to.add(name, header.getValue());
         }
       } catch (IllegalArgumentException e) {

@@ -194,8 +194,11 @@ public abstract class AbstractNode implements Borough {
 
   @Override
   public final Future<ExposedAddress> expose(String address, String pattern, BusOptions options) {
-    return client.exposed().add(address, pattern, options);
+    return client.exposed().add(address, pattern, options, this::checkProxies);
   }
+
+  /** Throws a {@link io.borough.error.RejectedException} when a pattern has a service here that refuses proxies. */
+  protected void checkProxies(String pattern) {}
 
   @Override
   public final <T> PartitionSender<T> sender(String partition, RequestOptions options) {

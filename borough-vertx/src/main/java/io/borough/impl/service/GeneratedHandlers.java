@@ -47,6 +47,17 @@ final class GeneratedHandlers {
     }
   }
 
+  /** Returns whether a generated proxy sends the calls of a method. It leaves out those with {@code @GenIgnore}. */
+  static boolean isSentByProxy(Class<?> service, Method method) {
+    Generated generated = of(service, method);
+    try {
+      return generated != null && !Class.forName(generated.type.getName() + "VertxEBProxy", false,
+          generated.type.getClassLoader()).getMethod(method.getName(), method.getParameterTypes()).isDefault();
+    } catch (ReflectiveOperationException | LinkageError none) {
+      return false;
+    }
+  }
+
   /** Returns the handler of an interface or of a parent that has a method, or null. */
   static Generated of(Class<?> service, Method method) {
     return HANDLERS.get(service).stream().filter(each -> Arrays.stream(each.type.getMethods()).anyMatch(own ->

@@ -237,8 +237,9 @@ public final class ServiceInterface {
       }
       return marked;
     } catch (IllegalArgumentException | IllegalStateException e) {
-      if (e instanceof IllegalArgumentException && !(written && operation.streams()) && DataObjects.includes(checked)) {
-        return false; // it is sent as its own JSON
+      if (e instanceof IllegalArgumentException && !(written && operation.streams())
+          && JsonValues.hasOwnJson(checked)) {
+        return false;
       }
       throw refused(advised != null ? advised : subject + " cannot be read from JSON: " + Failures.messageOf(e));
     }

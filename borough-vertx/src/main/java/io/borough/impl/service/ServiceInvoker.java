@@ -64,6 +64,9 @@ public final class ServiceInvoker {
 
   /** Returns the call that a generated handler reads, or null. */
   private static GeneratedCall generatedCall(ServiceInterface served, Payload request) {
+    ProxyRefusals.problemOf(served.type()).ifPresent(problem -> { // the address's node may not know the service
+      throw new HandlerException(501, "UNKNOWN_METHOD", problem);
+    });
     String name = request.headers().get(ServiceActor.METHOD);
     return name == null || served.isInternal(name) ? null : served.overloadsOf(name).values().stream().distinct()
         .map(operation -> GeneratedCall.read(served.type(), operation.method(), request)).filter(Objects::nonNull)

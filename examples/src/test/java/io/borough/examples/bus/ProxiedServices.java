@@ -74,6 +74,73 @@ final class ProxiedServices {
       }
       """);
 
+  /** Services of which a proxy cannot call the method {@code odd}, and what they need. */
+  private static final Map<String, String> ODD = Map.of("Defaulted", """
+      @ProxyGen public interface Defaulted { Future<String> even(); default Future<String> odd() { return even(); } }
+      """, "Renamed", """
+      @ProxyGen public interface Renamed {
+        @io.borough.MethodName("old") Future<String> odd();
+        @io.borough.MethodName("odd") Future<String> odder();
+      }
+      """, "Nested", """
+      @ProxyGen public interface Nested { Future<Desk> odd(); }
+      """, "Mapped", """
+      @ProxyGen public interface Mapped { Future<Token> odd(Token value); }
+      """, "Token", """
+      public class Token {
+        private final int id;
+        private Token(int id, boolean unused) { this.id = id; }
+        public static JsonObject write(Token token) { return JsonObject.of("id", token.id); }
+        public static Token read(JsonObject json) { return new Token(json.getInteger("id"), true); }
+      }
+      """, "OddActor", """
+      public class OddActor extends io.borough.ServiceActor implements Defaulted, Renamed {
+        public Future<String> even() { return succeededFuture("even"); }
+        public Future<String> odd() { return succeededFuture("odd"); }
+        public Future<String> odder() { return succeededFuture("odder"); }
+      }
+      """);
+
+  /** Jackson reads a {@code Tip}, and cannot write one. It reads and writes a {@code Spot}, as its mappers do not. */
+  private static final Map<String, String> TIPS = Map.of("Tip", """
+      public class Tip {
+        int cents;
+        public Tip() {}
+        public Tip(JsonObject json) { cents = json.getInteger("in_cents", 0); }
+        public void setCents(int cents) { this.cents = cents; }
+        public JsonObject toJson() { return JsonObject.of("in_cents", cents); }
+      }
+      """, "Spot", """
+      public class Spot {
+        public int number;
+        public static String write(Spot spot) { return "#" + spot.number; }
+        public static Spot read(String text) {
+          Spot spot = new Spot();
+          spot.number = Integer.parseInt(text.substring(1));
+          return spot;
+        }
+        public String toString() { return "spot " + number; }
+      }
+      """, "Jar", """
+      @ProxyGen public interface Jar { Future<Spot> spot(Spot value); }
+      """, "Tips", """
+      public interface Tips { Future<Integer> give(Tip tip); }
+      """, "Tipped", """
+      public interface Tipped { Future<Tip> last(); }
+      """, "JarActor", """
+      public class JarActor extends io.borough.ServiceActor implements Jar, Tips {
+        public Future<Integer> give(Tip tip) { return succeededFuture(tip.cents); }
+        public Future<Spot> spot(Spot value) { return succeededFuture(value); }
+      }
+      """);
+
+  private static final String MAPPERS = """
+      both.Token.serializer=both.Token#write
+      both.Token.deserializer=both.Token#read
+      both.Spot.serializer=both.Spot#write
+      both.Spot.deserializer=both.Spot#read
+      """;
+
   private static final String ECHO = """
       @ProxyGen public interface Echo {
         %s
@@ -84,7 +151,7 @@ final class ProxiedServices {
         Future<String> store(Price price, boolean refused);
         Future<String> stored();
         @io.borough.Internal Future<Void> wipe();
-        default Future<Void> reset() { return wipe(); }
+        @GenIgnore default Future<Void> reset() { return wipe(); }
       }
       """;
 
@@ -119,6 +186,10 @@ final class ProxiedServices {
       implemented.append("public ").append(method).append(" { return succeededFuture(value); }\n");
     });
     Map<String, String> classes = new TreeMap<>(CLASSES);
+    classes.putAll(ODD);
+    classes.putAll(TIPS);
+    Files.writeString(Files.createDirectories(folder.resolve("META-INF/vertx")).resolve("json-mappers.properties"),
+        MAPPERS);
     classes.put("Echo", ECHO.formatted(declared));
     classes.put("EchoActor", ECHO_ACTOR.formatted(implemented));
     Path sources = Files.createDirectories(folder.resolve("both"));

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.borough.Borough;
+import io.borough.ExposedAddress;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
+import io.borough.junit5.TestNode;
+import io.borough.options.BoroughOptions;
 import io.borough.options.BusOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.DeploymentOptions;
@@ -23,7 +27,10 @@ import io.vertx.serviceproxy.ServiceBinder;
 import io.vertx.serviceproxy.ServiceException;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
@@ -39,6 +46,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Serves one class by Vert.x's {@link ServiceBinder} and by {@code expose}, and compares what its proxy gets. */
 @NodeTest
@@ -46,11 +55,17 @@ import org.junit.jupiter.api.io.TempDir;
 class ServiceBinderComparisonTest {
   private static final Set<String> SERVED = new HashSet<>();
   private static URLClassLoader classes;
+  private static volatile String clusterName;
 
   private Borough node;
   private Vertx vertx;
 
   private record Call(String method, Object... arguments) {}
+
+  @Configure
+  static void configure(BoroughOptions options, TestNode node) {
+    clusterName = options.setHttpPort(0).getClusterName();
+  }
 
   @BeforeAll
   static void compile(@TempDir Path folder) throws IOException {
@@ -102,11 +117,75 @@ class ServiceBinderComparisonTest {
   }
 
   @Test
-  void noProxyReachesAnInternalOrADefaultMethod() {
+  void noProxyReachesAnInternalMethod() {
     serve("Echo");
     for (Call call : List.of(new Call("wipe"), new Call("reset"))) {
-      assertThat(answer(proxy("Echo", "proxies"), call)).startsWith("501").contains("no method " + call.method());
+      assertThat(answer(proxy("Echo", "proxies"), call)).startsWith("501").contains("no method wipe");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Defaulted", "Renamed"})
+  void aMethodThatNoProxyCanCallIsRefusedByName(String service, BoroughCluster cluster) {
+    BusOptions proxies = new BusOptions().setGeneratedProxies(true);
+    ExposedAddress early = await(node.expose(service + "early", service + "/1", proxies));
+    assertThat(refusalOf(deployOdd(service))).contains(service + ".odd");
+    await(early.close());
+
+    await(deployOdd(service));
+    await(node.expose(service + "plain", service + "/*"));
+    for (String pattern : List.of(service + "/1", service + "/*", service + "*")) {
+      assertThat(refusalOf(node.expose(service + "late", pattern, proxies))).contains(service + ".odd");
+    }
+
+    Borough client = cluster.borough(); // which does not know the interface
+    await(vertx.deployVerticle(context -> client.expose(service + "client", service + "/1", proxies)));
+    assertThat(answer(proxy(service, "client"), new Call("odd"))).startsWith("501").contains(service + ".odd");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Nested", "Mapped"})
+  void aResultThatIsAProxyOrThatOnlyAMapperConvertsIsRefusedByName(String service) {
+    assertThat(refusalOf(deployOdd(service))).contains("both." + service, "method odd");
+  }
+
+  @Test
+  void aMapperConvertsWhatJacksonCanReadToo() {
+    serve("Jar");
+    Object spot = reflect(() -> type("Spot").getMethod("read", String.class).invoke(null, "#7"));
+    assertSameAnswers("Jar", "proxies", List.of(new Call("spot", spot)));
+  }
+
+  @Test
+  void anotherInterfaceDoesNotChangeHowAnArgumentIsRead() {
+    await(node.deployService("tips", type("Tips"), () -> actor("Jar"), new DeploymentOptions()));
+    await(node.expose("tips", "tips"));
+    Future<String> other = deployOdd("Tipped");
+
+    assertThat(await(vertx.eventBus().request("tips", JsonObject.of("cents", 30),
+        new DeliveryOptions().addHeader("action", "give"))).body()).isEqualTo(30);
+    assertThat(refusalOf(other)).contains("method last");
+  }
+
+  @Test
+  void noOtherCallerPassesForAnExposedAddress(BoroughCluster cluster) throws IOException {
+    serve("Echo");
+    HttpURLConnection post = (HttpURLConnection) URI.create("http://127.0.0.1:" + cluster.node(0).httpPort()
+        + "/partitions/Echo/requests").toURL().openConnection();
+    post.setDoOutput(true);
+    post.setRequestProperty("Content-Type", "application/json");
+    post.setRequestProperty(ServiceActor.METHOD, "refuse");
+    post.setRequestProperty("borough-bus-call", "exposed");
+    post.getOutputStream().write("[404]".getBytes(StandardCharsets.UTF_8));
+    assertThat(post.getResponseCode()).isEqualTo(500);
+    String overHttp = new String(post.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+    post.disconnect();
+    String overBus = refusalOf(vertx.eventBus().request("borough." + clusterName, JsonArray.of(404),
+        new DeliveryOptions().addHeader("partition", "Echo").addHeader(ServiceActor.METHOD, "refuse")
+            .addHeader("borough-bus-call", "exposed")));
+
+    assertThat(List.of(overHttp, overBus)).allSatisfy(text ->
+        assertThat(text).contains("no fig").doesNotContain("debugInfo"));
   }
 
   @Test
@@ -182,6 +261,14 @@ class ServiceBinderComparisonTest {
       new ServiceBinder(vertx).setAddress(service + "bound").register(type(service), actor(service));
       SERVED.add(service);
     }
+  }
+
+  private Future<String> deployOdd(String service) {
+    return node.deployService(service + "/*", type(service), () -> actor("Odd"), new DeploymentOptions());
+  }
+
+  private static String refusalOf(Future<?> outcome) {
+    return await(outcome.map("accepted").otherwise(Throwable::getMessage));
   }
 
   private void assertSameAnswers(String service, String address, List<Call> calls) {

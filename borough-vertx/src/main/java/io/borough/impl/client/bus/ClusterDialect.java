@@ -5,10 +5,12 @@ import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.codec.BusTypes;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.borough.options.RequestOptions;
+import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import java.time.Duration;
@@ -47,8 +49,13 @@ record ClusterDialect(BusHost host) implements Dialect {
     if (!BusValues.isStandard(body) && !(body instanceof Record) && !BusValues.isRegistered(body)) {
       throw ErrorCode.INVALID_ARGUMENT.failure("no codec is registered for a body of " + body.getClass().getName());
     }
-    return BusRequest.of(message.headers().get(BusRequest.PARTITION), Payload.of(body), message.headers(), options,
-        host.routes().featureLevel());
+    BusRequest request = BusRequest.of(message.headers().get(BusRequest.PARTITION), Payload.of(body),
+        message.headers(), options, host.routes().featureLevel());
+    MultiMap headers = request.payload().headers();
+    if (headers.getAll(BusTypes.CALL).stream().anyMatch(value -> BusTypes.marksAddress(BusTypes.CALL, value))) {
+      headers.remove(BusTypes.CALL);
+    }
+    return request;
   }
 
   @Override

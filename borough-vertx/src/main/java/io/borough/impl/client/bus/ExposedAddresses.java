@@ -3,6 +3,7 @@ package io.borough.impl.client.bus;
 import io.borough.ExposedAddress;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.error.RejectedException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.text.EscapingLog;
@@ -14,6 +15,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The addresses that the application has exposed on a node or a client. Each start serves them again. Thread: any. */
 public final class ExposedAddresses {
@@ -22,8 +24,12 @@ public final class ExposedAddresses {
   private final List<Exposed> exposed = new ArrayList<>(); // guarded by this, as the next field
   private NodeBus bus; // of the last start; null before the first one
 
-  /** Does what {@link io.borough.Borough#expose(String, String, BusOptions)} says. */
-  public Future<ExposedAddress> add(String address, String pattern, BusOptions options) {
+  /**
+   * Does what {@link io.borough.Borough#expose(String, String, BusOptions)} says.
+   *
+   * @param proxyCheck throws a {@link RejectedException} when a pattern cannot serve generated proxies
+   */
+  public Future<ExposedAddress> add(String address, String pattern, BusOptions options, Consumer<String> proxyCheck) {
     Context current = Vertx.currentContext();
     Context verticle = current != null && Contexts.isDeployment(current) ? current : null;
     if (address == null || address.isEmpty() || address.startsWith("borough.") || address.startsWith("__vertx.")) {
@@ -34,6 +40,12 @@ public final class ExposedAddresses {
       return invalid("the options are null");
     } else if (verticle != null && Contexts.isClosed(verticle)) {
       return Future.failedFuture(ErrorCode.STOPPED.failure("the calling verticle was undeployed"));
+    } else if (options.isGeneratedProxies()) {
+      try {
+        proxyCheck.accept(pattern);
+      } catch (RejectedException e) {
+        return Future.failedFuture(e);
+      }
     }
     Exposed added = new Exposed(address, pattern, new BusOptions(options), verticle);
     Future<Void> served;
@@ -46,6 +58,11 @@ public final class ExposedAddresses {
     }
     return CallerContext.returning(served.<ExposedAddress>map(added)
         .recover(cause -> added.close().transform(closed -> Future.failedFuture(cause))));
+  }
+
+  /** Returns the patterns of the addresses that serve generated proxies. */
+  public synchronized List<String> proxyPatterns() {
+    return exposed.stream().filter(each -> each.options.isGeneratedProxies()).map(Exposed::pattern).toList();
   }
 
   private static Future<ExposedAddress> invalid(String why) {
