@@ -239,17 +239,6 @@ public final class JsonValues {
     return ReadableTypes.check(type, written);
   }
 
-  /**
-   * Returns whether the data objects of a service's argument or result are sent as their own JSON.
-   *
-   * @param type perhaps generic
-   * @return false when Jackson converts them, or the type has none
-   */
-  public static boolean hasOwnJson(Type type) {
-    requireDatabind(type);
-    return OwnJson.isUsedFor(type);
-  }
-
   /** Throws unless objects can be JSON here: {@link JacksonObjects} must not be touched then. */
   static void requireDatabind(Type type) {
     if (!(Json.CODEC instanceof DatabindCodec)) {

@@ -9,11 +9,13 @@ import io.borough.impl.codec.Elements;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 
 /**
  * What a {@code @ProxyGen} method does for its proxies at an address without the option {@code generatedProxies}. There
@@ -28,7 +30,7 @@ final class ProxyDefaults {
 
   private ProxyDefaults() {}
 
-  /** Replaces each argument whose JSON is exactly that of its own {@code toJson()}, and not that of Jackson. */
+  /** Replaces each argument whose JSON is exactly that of its own {@code toJson()}, if Jackson loses a part. */
   static void restoreDataObjects(Object[] arguments, Type[] types, JsonText body) {
     for (int i = 0; body != null && i < Math.min(types.length, JsonValues.count(body)); i++) {
       if (arguments[i] != null && DataObjects.includes(types[i])) {
@@ -43,10 +45,22 @@ final class ProxyDefaults {
       Object own = DataObjects.fromJson(sent, type);
       JsonArray expected = JsonArray.of(sent);
       return expected.equals(treeOf(DataObjects.toJson(own, type), Object.class))
-          && !expected.equals(treeOf(read, type)) ? own : read;
+          && !keeps(treeOf(read, type), expected) ? own : read;
     } catch (IllegalArgumentException notItsOwn) {
       return read;
     }
+  }
+
+  /** Returns whether some JSON has all that was sent. Its objects may have further fields, with their defaults. */
+  private static boolean keeps(Object json, Object sent) {
+    if (json instanceof JsonObject all && sent instanceof JsonObject fields) {
+      return fields.fieldNames().stream()
+          .allMatch(name -> all.containsKey(name) && keeps(all.getValue(name), fields.getValue(name)));
+    } else if (json instanceof JsonArray all && sent instanceof JsonArray items) {
+      return all.size() == items.size()
+          && IntStream.range(0, all.size()).allMatch(i -> keeps(all.getValue(i), items.getValue(i)));
+    }
+    return JsonArray.of(json).equals(JsonArray.of(sent)); // which compares numbers by their values
   }
 
   /** Returns the JSON of a value within an array. */

@@ -237,11 +237,20 @@ public final class ServiceInterface {
       }
       return marked;
     } catch (IllegalArgumentException | IllegalStateException e) {
-      if (e instanceof IllegalArgumentException && !(written && operation.streams())
-          && JsonValues.hasOwnJson(checked)) {
+      if (e instanceof IllegalArgumentException && !(written && operation.streams()) && hasOwnJson(checked)) {
         return false;
       }
       throw refused(advised != null ? advised : subject + " cannot be read from JSON: " + Failures.messageOf(e));
+    }
+  }
+
+  /** Returns whether a type that Jackson has refused is sent as the JSON that its data objects give themselves. */
+  private static boolean hasOwnJson(Type refused) {
+    try {
+      JsonValues.requireReadable(refused, false);
+      return DataObjects.isTextResult(refused);
+    } catch (IllegalArgumentException e) {
+      return DataObjects.includes(refused);
     }
   }
 

@@ -157,6 +157,13 @@ class ServiceBinderComparisonTest {
   }
 
   @Test
+  void anArgumentOfWhichJacksonLosesNothingKeepsItsDefaults() {
+    serve("Jar");
+    assertThat(await(vertx.eventBus().request("Jarplain", JsonObject.of("fee", JsonObject.of("cents", 5)),
+        new DeliveryOptions().addHeader("action", "charge"))).body()).isEqualTo("5 EUR");
+  }
+
+  @Test
   void anotherInterfaceDoesNotChangeHowAnArgumentIsRead() {
     await(node.deployService("tips", type("Tips"), () -> actor("Jar"), new DeploymentOptions()));
     await(node.expose("tips", "tips"));
