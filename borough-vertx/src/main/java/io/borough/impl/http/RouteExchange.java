@@ -149,6 +149,10 @@ public final class RouteExchange {
 
   private void receive(ClientBytes body) {
     request.exceptionHandler(cause -> body.fail(StreamCopy.clientLeft())).handler(chunk -> {
+      if (receivedBytes == 0 && upgrade.refusesAsPreface(chunk)) {
+        request.handler(null).endHandler(null); // the body fails when the response ends
+        return;
+      }
       receivedBytes += chunk.length();
       upgrade.taken(chunk);
       if (receivedBytes > maxBodyBytes) {

@@ -12,6 +12,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpObjectDecoder;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import java.time.Duration;
@@ -49,6 +50,7 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
   private final Channel channel; // null for a request that cannot have upgraded its connection
   private final Handler<BoroughException> refusalHandler;
   private volatile boolean over;
+  private volatile boolean isUpgrade; // the first stream of a client with prior knowledge is none
   private boolean added;
   private boolean holding;
   private boolean abandoned;
@@ -74,10 +76,31 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
       if (isInBody()) {
         NettyChannels.addBeforeVertx(request.connection(), this);
         added = true;
+        isUpgrade = true;
       } else {
         over = true;
       }
     });
+  }
+
+  /**
+   * Refuses a client that awaits {@code 100 Continue}, and has sent the preface in place of its body. A short body
+   * would end before any silence.
+   *
+   * @param first the first part of the body
+   * @return whether the request is refused
+   */
+  boolean refusesAsPreface(Buffer first) {
+    if (!isUpgrade || !request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)) {
+      return false;
+    }
+    long declared = UnreadBodyDrain.declaredLength(request);
+    int bytes = declared > 0 && declared < PREFACE.length() ? (int) declared : PREFACE.length();
+    if (first.length() < bytes || !PREFACE.startsWith(first.getString(0, bytes, "ISO-8859-1"))) {
+      return false;
+    }
+    channel.eventLoop().execute(this::refuseAsAbandoned);
+    return true;
   }
 
   /** Notes that the reader has taken a part of the body. */
@@ -155,10 +178,14 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
 
   private void refuseIfSilent(long end) {
     if (!over && request.bytesRead() == end) {
-      abandoned = true;
-      refuse(ErrorCode.INVALID_ARGUMENT.failure("the client has upgraded to HTTP/2 before the end of its request's"
-          + " body, and must use HTTP/1.1" + REMEDY));
+      refuseAsAbandoned();
     }
+  }
+
+  private void refuseAsAbandoned() {
+    abandoned = true;
+    refuse(ErrorCode.INVALID_ARGUMENT.failure("the client has upgraded to HTTP/2 before the end of its request's"
+        + " body, and must use HTTP/1.1" + REMEDY));
   }
 
   private void refuse(BoroughException failure) {

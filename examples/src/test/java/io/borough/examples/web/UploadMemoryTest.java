@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Java's client asks for an upgrade to HTTP/2 with its first request, whose body Vert.x reads without backpressure. */
 @ProcessTest
@@ -34,6 +36,9 @@ class UploadMemoryTest {
   private static final int MIB = 1 << 20;
   private static final int HEAP_MIB = 96;
   private static final int LARGE_MIB = 160;
+  private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+  private static final String UPGRADE =
+      "Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABk\r\n\r\n";
 
   @TempDir
   private static Path folder;
@@ -103,11 +108,43 @@ class UploadMemoryTest {
     try (Socket client = new Socket("127.0.0.1", URI.create(address).getPort())) {
       client.setSoTimeout(60_000);
       client.getOutputStream().write(("PUT /blobs/half HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100000\r\n"
-          + "Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABk\r\n\r\n"
-          + "a part" + "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n").getBytes(ISO_8859_1));
+          + UPGRADE + "a part" + PREFACE).getBytes(ISO_8859_1));
       assertThat(new String(client.getInputStream().readAllBytes(), ISO_8859_1))
           .contains("INVALID_ARGUMENT", "setHttp2ClearTextEnabled(false)");
     }
+  }
+
+  // As curl -T does with a file that is no longer than what it sends first in HTTP/2.
+  @ParameterizedTest
+  @ValueSource(ints = {5, 24})
+  void thePrefaceOfAClientThatAwaitedContinueIsNotStoredAsItsBody(int length) throws Exception {
+    try (Socket client = new Socket("127.0.0.1", URI.create(address).getPort())) {
+      client.setSoTimeout(60_000);
+      client.getOutputStream().write(("PUT /blobs/short HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
+          + length + "\r\nExpect: 100-continue\r\n" + UPGRADE).getBytes(ISO_8859_1));
+      readUntil(client, "100"); // the status, in a frame of HTTP/2
+      client.getOutputStream().write(PREFACE.getBytes(ISO_8859_1), 0, length);
+      assertThat(readUntil(client, "setHttp2ClearTextEnabled(false)")).contains("INVALID_ARGUMENT");
+    }
+    HttpRequest get = HttpRequest.newBuilder(URI.create(address + "/blobs/short")).build();
+    assertThat(send(HttpClient.newHttpClient(), get).statusCode()).isEqualTo(404);
+  }
+
+  private static String readUntil(Socket client, String end) throws IOException {
+    StringBuilder text = new StringBuilder();
+    while (text.indexOf(end) < 0) {
+      int next = client.getInputStream().read();
+      assertThat(next).as(text.toString()).isNotNegative();
+      text.append((char) next);
+    }
+    return text.toString();
+  }
+
+  @Test
+  void aBodyMayBeThePrefaceOfHttp2() throws Exception {
+    HttpRequest put = HttpRequest.newBuilder(URI.create(address + "/blobs/capture"))
+        .PUT(BodyPublishers.ofString(PREFACE)).build();
+    assertThat(send(HttpClient.newHttpClient(), put).statusCode()).isEqualTo(204);
   }
 
   // The client cannot widen the reply's window before it has sent its body, so holding that body back would deadlock.
