@@ -122,13 +122,20 @@ class SimulatedOverloadTest extends OverloadContract {
   }
 
   /** The calls wait as long polls do, but each further one would wait longer. */
-  @Test
-  void callsThatQueueForAPoolAreAnsweredAtItsCapacity() {
+  @ParameterizedTest
+  @CsvSource({"0, 0", "1, 60000", "10, 3000"})
+  void callsThatQueueForAPoolAreAnsweredAtItsCapacityBesideAFewSlowOnes(int slowCalls, int slowMs) {
     List<Future<Void>> connections = new ArrayList<>(Collections.nCopies(20, Future.succeededFuture()));
     borough.requestHandler(request -> {
+      if (request.payload().<String>body().startsWith("poll ")) {
+        return work(request.payload().body());
+      }
       connections.add(connections.remove(0).compose(free -> vertx().timer(50)));
       return connections.get(19).mapEmpty();
     });
+    for (int i = 0; i < slowCalls; i++) {
+      borough.request("handled", Payload.of("poll " + slowMs), new RequestOptions().setTimeoutMs(2L * slowMs));
+    }
     OpenLoad load = OpenLoad.run(vertx(), scenario, loadTime(), 1_200, number -> send("handled", ""));
     assertThat(load.shareOfCapacity(50_000_000 / 20)).as("%s", load).isGreaterThan(0.9);
     assertThat(load.failed()).as("%s", load).isLessThan(load.refused() / 10);

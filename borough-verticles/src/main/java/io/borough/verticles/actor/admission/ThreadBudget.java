@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>The open calls have a limit. It falls when they make the context lag, as they do by using the thread in their
  *       callbacks, which cannot be timed.
  *   <li>The open calls count only while they move like a queue, as those do that wait for the log or a pool. If none
- *       progresses, or the oldest does not end, they wait for a time, an event, or a call that has not begun. Then the
- *       limit applies to the calls that begin between two looks.
+ *       progresses, or the oldest ones do not end, they wait for a time, an event, or a call that has not begun. Then
+ *       the limit applies to the calls that begin between two looks.
  * </ul>
  *
  * <p>A mistake here only delays a call, so these estimates follow each measurement. Thread: the context.
@@ -33,9 +33,11 @@ final class ThreadBudget {
   private static final int AVERAGED_CALLS = 32;
   /** An age in looks, so that a stall makes no call old. It passes before a {@link QueuePace} has an estimate. */
   private static final int OLD_LOOKS = 8;
+  private static final int MANY_CALLS = 64; // fewer slow calls take little of the limit, and must not lift it
 
   private final int maxOpen;
   private final Map<Long, Long> lookOfCall = new LinkedHashMap<>(); // when each open call began, the oldest first
+  private final long[] headEnds = new long[OLD_LOOKS]; // of the last looks: the number behind 2 * MANY_CALLS open calls
   private long limit; // of the open calls
   private long costNanos = ROUND_NANOS / FIRST_CALLS; // the thread's time for a call
   private long timedCalls;
@@ -46,6 +48,7 @@ final class ThreadBudget {
   private long oldest = -1; // the number of the oldest open call at the last look
   private long oldestSince; // the look that first found it the oldest
   private boolean polling;
+  private boolean manyPoll;
   private int open;
   private int preparing; // those of the open calls that have not reached the application's code
   private long watchedNanos; // the fields below are about the time since then
@@ -145,7 +148,8 @@ final class ThreadBudget {
       limit = Math.min(limit, Math.max(LEAST_LIMIT, answers * ROUND_NANOS / (nowNanos - watchedNanos)));
     }
     lookAtOldest();
-    if (!progressed || polling && lagNanos < SHORT_LAG_NANOS) {
+    lookAtMany();
+    if (!progressed || polling && manyPoll && lagNanos < SHORT_LAG_NANOS) {
       firstCounted = begun;
       open = 0;
       preparing = 0;
@@ -158,12 +162,28 @@ final class ThreadBudget {
    */
   private void lookAtOldest() {
     looks++;
-    long first = lookOfCall.isEmpty() ? begun : lookOfCall.keySet().iterator().next();
+    long first = callBehind(0);
     if (first != oldest) {
       oldest = first;
       oldestSince = looks;
     }
-    polling = looks - lookOfCall.getOrDefault(first, looks) >= OLD_LOOKS
-        && (polling || looks - oldestSince >= OLD_LOOKS);
+    polling = isOld(first) && (polling || looks - oldestSince >= OLD_LOOKS);
+  }
+
+  /** Many calls poll from when half of the head has stayed, for as long as that many calls are old. */
+  private void lookAtMany() {
+    int slot = (int) (looks % OLD_LOOKS);
+    long last = callBehind(MANY_CALLS - 1);
+    manyPoll = isOld(last) && (manyPoll || last < headEnds[slot]);
+    headEnds[slot] = callBehind(2 * MANY_CALLS);
+  }
+
+  /** Returns the number of the open call that has so many older ones, or else that of the next call to begin. */
+  private long callBehind(int older) {
+    return lookOfCall.keySet().stream().skip(older).findFirst().orElse(begun);
+  }
+
+  private boolean isOld(long call) {
+    return looks - lookOfCall.getOrDefault(call, looks) >= OLD_LOOKS;
   }
 }
