@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.borough.Borough;
 import io.borough.ScanOptions;
 import io.borough.ViewFunction;
@@ -96,9 +97,9 @@ class ViewChangesTest {
 
     cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", new Renamed(price.cents(), null))));
 
+    assertThat(stuck(borough)).contains("cents", "priceCents", "version above 1");
     assertThatThrownBy(() -> row(borough).valueAs(Renamed.class)).isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll("cents", "priceCents", "view's version");
-    assertThat(stuck(borough)).contains("cents", "priceCents", "version above 1");
     cluster.roll(withView(FIRST, 2, price -> ViewRow.of("all", new Renamed(price.cents(), null))));
     cluster.awaitDrained(PATIENCE);
     assertThat(row(borough).valueAs(Renamed.class).priceCents()).isEqualTo(500);
@@ -121,6 +122,52 @@ class ViewChangesTest {
         .hasMessageContainingAll("sum", "total", "view's version");
     assertThat(row(node).valueAs(Line.class)).isEqualTo(new Line(500));
     assertThat(stuck(borough)).contains("sum", "total", "version above 1");
+  }
+
+  /** Its JSON has a field that it does not read, and lacks one that another item has. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  static final class Item {
+    public String note;
+    private String hidden;
+
+    public String getTag() {
+      return hidden;
+    }
+  }
+
+  @Test
+  void aFunctionThatStillMakesTheStoredRowProvesNoLoss(BoroughCluster cluster) {
+    record Items(List<Item> items) {}
+
+    Item tagged = new Item();
+    tagged.hidden = "new";
+    Item noted = new Item();
+    noted.note = "fragile";
+
+    warningsOf(() -> {
+      build(cluster, price -> ViewRow.of("all", new Items(List.of(tagged, noted))));
+      assertThat(row(cluster.node(0).borough()).valueAs(Items.class).items().get(1).note).isEqualTo("fragile");
+    });
+  }
+
+  @Test
+  void aValueOfAnotherObjectDoesNotFillANewFieldOfTheSameName(Borough borough, BoroughCluster cluster) {
+    record Buyer(String coupon) {}
+
+    record Sale(String name, Buyer buyer) {}
+
+    record NewBuyer(String name, String locale) {}
+
+    record NewSale(String name, NewBuyer buyer) {}
+
+    build(cluster, price -> ViewRow.of("all", new Sale("fig", new Buyer("SPRING"))));
+
+    warningsOf(() -> {
+      cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", new NewSale("fig", new NewBuyer(null, null)))));
+      assertThat(row(cluster.node(0).borough()).valueAs(NewSale.class).name()).isEqualTo("fig");
+      store(borough, "order/2", "{\"cents\":700}");
+      borough.view("prices").awaitCurrent(PATIENCE).await();
+    });
   }
 
   static final class Lazy {

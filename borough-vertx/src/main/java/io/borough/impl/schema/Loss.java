@@ -20,9 +20,13 @@ public record Loss(String name, List<String> heirs, boolean merged) {
     return StoredJson.lacks(written, this, replaces);
   }
 
-  /** Returns whether bytes that are made in place of those that were read have a value in one of the heirs. */
-  public boolean isFilledIn(Buffer made) {
-    return !merged && heirs.stream().anyMatch(heir -> !new Loss(name, List.of(heir), false).lastsIn(made, true));
+  /**
+   * Returns whether bytes that are made in place of those that were read have gained a value in one of the heirs. Other
+   * objects in both may have a field of that name.
+   */
+  public boolean isFilledIn(Buffer made, Buffer read) {
+    return !merged
+        && heirs.stream().anyMatch(heir -> StoredJson.valuesOf(made, heir) > StoredJson.valuesOf(read, heir));
   }
 
   /** Returns whether the names show the loss. Otherwise a field may have gone when an unrelated one came. */

@@ -161,6 +161,11 @@ final class StoredJson {
         .anyMatch(values -> (replaces || !values.isEmpty()) && values.stream().allMatch(LostFields::isDefault));
   }
 
+  /** Counts the fields of a name, at any depth, that have more than a default value. */
+  static long valuesOf(Buffer bytes, String field) {
+    return parse(bytes).findValues(field).stream().filter(value -> !LostFields.isDefault(value)).count();
+  }
+
   /** Passes each object with the shape that reads it. */
   private void visit(Shape given, JsonNode value, JsonNode parent, BiConsumer<Shape, ObjectNode> visitor) {
     Shape read = schema.resolve(given);

@@ -166,7 +166,7 @@ final class RowCheck {
   private static Loss filledLoss(ViewPage.Row stored, Typed made) {
     try {
       Loss loss = RowShapes.lossOf(made.value(), stored.value());
-      return loss != null && loss.isFilledIn(made.row().value()) ? loss : null;
+      return loss != null && loss.isFilledIn(made.row().value(), stored.value()) ? loss : null;
     } catch (RuntimeException e) { // the row is no JSON, so no reader of that class gets a value
       return null;
     }
@@ -218,6 +218,8 @@ final class RowCheck {
       }
     }
     Loss loss = RowShapes.lossOf(made.value(), row.value());
-    return loss == null || !counts.test(loss) && !loss.isFilledIn(made.row().value()) ? null : loss.toString();
+    Buffer now = made.row().value();
+    return loss == null || !counts.test(loss) && loss.lastsIn(now, true) && !loss.isFilledIn(now, row.value()) ? null
+        : loss.toString();
   }
 }
