@@ -136,6 +136,11 @@ public final class ServiceCall<R> {
     return new ServiceCall<>(recorded, recorded.service().argumentOf(parameter));
   }
 
+  /** {@return a description of this call that encodes its argument objects as they are when it first needs them} */
+  public ServiceCall<R> withChangedArguments() {
+    return new ServiceCall<>(recorded.unencoded(), result);
+  }
+
   /** {@return the method's {@link MethodName stored name}} */
   public String method() {
     return method;

@@ -508,7 +508,7 @@ final class Replay<I, R> implements Flow {
     wanted.place = stored.size() + begun.size();
     wanted.task = kind == Kind.TASK ? run.storedNameOf(type, call) : null;
     Arguments arguments = call == null ? null
-        : encode(wanted, () -> Arguments.of(call, partition, List.of(now, run.row.started), matcher.formerArguments()));
+        : encode(wanted, () -> matcher.argumentsOf(call, partition, List.of(now, run.row.started)));
     wanted.digest = arguments == null ? null : arguments.digest();
     if (matcher.firstUnmet() == null) {
       return begin(given, wanted, call, arguments);

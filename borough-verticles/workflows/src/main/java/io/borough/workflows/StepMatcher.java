@@ -4,6 +4,7 @@ import static io.borough.workflows.Blockage.CHANGED_CODE;
 
 import io.borough.ServiceCall;
 import io.borough.workflows.StepRow.Kind;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -278,9 +279,22 @@ final class StepMatcher {
     return fits ? null : CHANGED_CODE.at(row.name, otherArguments(row) + ADVICE);
   }
 
-  /** Returns the arguments that an earlier replay had in the place of the next step, or null. */
-  Arguments formerArguments() {
-    return count == stored.size() ? null : stored.get(count).arguments;
+  /**
+   * Returns the arguments of the method's next step, and throws what their encoding throws. Some releases store the
+   * digest of the objects as the step's function has left them, so these count if the step in that place has them.
+   */
+  Arguments argumentsOf(ServiceCall<?> call, String partition, List<Instant> times) {
+    StepRow placed = count == stored.size() ? null : stored.get(count);
+    Arguments called = Arguments.of(call, partition, times, placed == null ? null : placed.arguments);
+    if (placed == null || placed.digest == null || placed.digest.equals(called.digest()) || called.isReusable()) {
+      return called;
+    }
+    try {
+      Arguments left = Arguments.of(call.withChangedArguments(), partition, times, null);
+      return left.digest().equals(placed.digest) ? left : called;
+    } catch (RuntimeException e) { // the function has left objects without a JSON form, which no step has
+      return called;
+    }
   }
 
   static String otherArguments(StepRow row) {

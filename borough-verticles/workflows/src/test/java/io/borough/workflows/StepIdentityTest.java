@@ -150,6 +150,25 @@ class StepIdentityTest {
         .containsExactly(unchanged.digest, unchanged.cause);
   }
 
+  /** Some releases store the digest of the objects as the step's function has left them. */
+  @Test
+  void aStepIsAlsoKnownByTheArgumentsThatItsFunctionHasChangedAfterTheCall() {
+    for (int done = 0; done < 3; done++) {
+      start(done, flow -> names.forEach(name ->
+          flow.task("mail", Bank.class, bank -> bank.mailAll(List.of(name, "sent"))).await()));
+      use(flow -> names.forEach(name -> flow.task("mail", Bank.class, bank -> {
+        List<String> batch = new ArrayList<>(List.of(name));
+        Future<String> sent = bank.mailAll(batch);
+        batch.add("sent");
+        return sent;
+      }).await()));
+
+      assertThat(finish()).isEqualTo(SUCCEEDED);
+      assertThat(calls()).map(call -> call.replace(",sent", ""))
+          .containsExactly("mailAll[[ann]]", "mailAll[[bob]]", "mailAll[[cat]]");
+    }
+  }
+
   @Test
   void aLoopInAnyOtherOrderPaysEachOnceOrBlocksAndRefundsThoseThatItHasPaid() {
     for (String order : List.of("ann cat bob", "bob ann cat", "bob cat ann", "cat ann bob", "cat bob ann")) {

@@ -129,6 +129,11 @@ public final class RecordedCall {
     return service.type().getSimpleName() + "." + called.getName();
   }
 
+  /** Returns this call without what it has encoded. */
+  public RecordedCall unencoded() {
+    return new RecordedCall(service, called, arguments, returned, ignoresResult);
+  }
+
   void encodeRequest() {
     encodeRequest(0);
   }
