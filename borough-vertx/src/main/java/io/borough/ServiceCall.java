@@ -27,7 +27,7 @@ import java.util.function.Function;
 
 /**
  * Describes a call of a service's or task's method without making it, for libraries that store calls and their results.
- * It has the arguments as they were when its function called the method: later changes of their objects do not count.
+ * Its request has the arguments as they were when its function called the method, whatever changes their objects later.
  *
  * <p>Thread: any, one at a time.
  *
@@ -37,16 +37,18 @@ public final class ServiceCall<R> {
   private final RecordedCall recorded;
   private final String method;
   private final Type result;
+  private final boolean asCalled;
 
   private ServiceCall(RecordedCall recorded) {
-    this(recorded, null);
+    this(recorded, null, false);
   }
 
-  private ServiceCall(RecordedCall recorded, Type otherResult) {
+  private ServiceCall(RecordedCall recorded, Type otherResult, boolean asCalled) {
     ActorCalls.ServedMethod served = recorded.method();
     this.recorded = recorded;
     this.method = served.name();
     this.result = otherResult != null ? otherResult : RecordedTask.boxed(served.result());
+    this.asCalled = asCalled;
   }
 
   /**
@@ -133,12 +135,19 @@ public final class ServiceCall<R> {
    * @throws IllegalArgumentException when the interface gives the parameter no argument
    */
   public <T> ServiceCall<T> withResultOf(TypeVariable<?> parameter) {
-    return new ServiceCall<>(recorded, recorded.service().argumentOf(parameter));
+    return new ServiceCall<>(recorded, recorded.service().argumentOf(parameter), asCalled);
   }
 
-  /** {@return a description of this call that encodes its argument objects as they are when it first needs them} */
-  public ServiceCall<R> withChangedArguments() {
-    return new ServiceCall<>(recorded.unencoded(), result);
+  /**
+   * {@return a description of this call whose {@link #normalizedArguments} and {@link #argumentMapKeys} are those of
+   * its request, and do not follow later changes of the objects}
+   */
+  public ServiceCall<R> asCalled() {
+    return new ServiceCall<>(recorded, result, true);
+  }
+
+  private RecordedCall inspected() {
+    return asCalled ? recorded : recorded.unencoded();
   }
 
   /** {@return the method's {@link MethodName stored name}} */
@@ -167,32 +176,33 @@ public final class ServiceCall<R> {
   }
 
   /**
-   * Returns the arguments in a form for comparing the calls of different processes and releases. Fields, maps, and
-   * collections other than lists and queues are sorted, and fractions lose their trailing zeros. A class's field is
-   * left out when it is null, 0, false, or an empty text or array, as are the last arguments that are null.
+   * Encodes the arguments, as their objects are now, in a form for comparing the calls of different processes and
+   * releases. Fields, maps, and collections other than lists and queues are sorted, and fractions lose their trailing
+   * zeros. A class's field is left out when it is null, 0, false, or an empty text or array, as are the last arguments
+   * that are null.
    *
    * @return a JSON array, which is no body of a request
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form
    */
   public Buffer normalizedArguments() {
     try {
-      return recorded.normalizedArguments();
+      return inspected().normalizedArguments();
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
       throw RecordedCall.refused("the arguments of " + method + " have no JSON form: " + e.getMessage());
     }
   }
 
   /**
-   * Returns the keys of the arguments' maps at any depth. JSON does not tell those from the names of fields. The
-   * entries of a {@code JsonAnyGetter} count as those of a map. A {@code JsonObject} and a tree of Jackson usually
-   * stand for a record, so their keys are left out.
+   * Encodes the arguments, as their objects are now, to find the keys of their maps at any depth. JSON does not tell
+   * those from the names of fields. The entries of a {@code JsonAnyGetter} count as those of a map. A
+   * {@code JsonObject} and a tree of Jackson usually stand for a record, so their keys are left out.
    *
    * @return the keys as JSON has them, in a new set
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form
    */
   public Set<String> argumentMapKeys() {
     try {
-      return recorded.mapKeys();
+      return inspected().mapKeys();
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
       throw RecordedCall.refused("the arguments of " + method + " have no JSON form: " + e.getMessage());
     }

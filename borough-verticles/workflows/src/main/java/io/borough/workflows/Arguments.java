@@ -77,7 +77,7 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
   Set<String> names(ServiceCall<?> call) {
     Set<String> names = texts();
     Scalars.namesIn(json).stream().filter(Scalars::isNumber).forEach(names::add);
-    names.addAll(json.toString().contains("{") ? mapKeysOfCall(() -> call) : Set.of());
+    names.addAll(json.toString().contains("{") ? mapKeysOfCall(call::asCalled) : Set.of());
     return names;
   }
 

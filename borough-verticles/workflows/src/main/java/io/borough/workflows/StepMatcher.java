@@ -134,7 +134,7 @@ final class StepMatcher {
     } else if (run.isUnsent(row) && hasHiddenChange(row)) {
       return false; // the replay that has begun the step still has the undo
     }
-    Set<Integer> unknown = Scalars.in(undo.normalizedArguments());
+    Set<Integer> unknown = Scalars.in(undo.asCalled().normalizedArguments());
     unknown.removeAll(Scalars.parse(row.values));
     Stream.of(row.result, row.undo == null ? null : row.undo.arguments()).filter(Objects::nonNull)
         .forEach(json -> unknown.removeAll(Scalars.in(json)));
@@ -285,12 +285,12 @@ final class StepMatcher {
    */
   Arguments argumentsOf(ServiceCall<?> call, String partition, List<Instant> times) {
     StepRow placed = count == stored.size() ? null : stored.get(count);
-    Arguments called = Arguments.of(call, partition, times, placed == null ? null : placed.arguments);
+    Arguments called = Arguments.of(call.asCalled(), partition, times, placed == null ? null : placed.arguments);
     if (placed == null || placed.digest == null || placed.digest.equals(called.digest()) || called.isReusable()) {
       return called;
     }
     try {
-      Arguments left = Arguments.of(call.withChangedArguments(), partition, times, null);
+      Arguments left = Arguments.of(call, partition, times, null);
       return left.digest().equals(placed.digest) ? left : called;
     } catch (RuntimeException e) { // the function has left objects without a JSON form, which no step has
       return called;

@@ -17,7 +17,8 @@ record StoredUndo(String method, String digest, Buffer arguments) {
 
   /** Encodes the arguments, and throws what their encoding throws. */
   static StoredUndo of(ServiceCall<?> call) {
-    return new StoredUndo(call.method(), Arguments.of(call, null, List.of(), null).digest(), call.arguments());
+    String digest = Arguments.of(call.asCalled(), null, List.of(), null).digest();
+    return new StoredUndo(call.method(), digest, call.arguments());
   }
 
   boolean isOf(ServiceCall<?> call) {

@@ -163,7 +163,7 @@ class RecordedArgumentsTest {
   }
 
   @Test
-  void aDescriptionHasEachFormOfItsArgumentsAsTheyWereAtTheCall() {
+  void aDescriptionKeepsTheArgumentsOfItsCallAndAlsoShowsTheirObjectsAsTheyAreNow() {
     Map<String, Integer> sums = new HashMap<>(Map.of("ann", 1));
     ServiceCall<?> call = ServiceCall.ofAny(Bank.class, bank -> {
       bank.book(sums);
@@ -171,7 +171,9 @@ class RecordedArgumentsTest {
     });
     sums.remove("ann");
     assertThat(call.arguments()).hasToString("{\"ann\":1}");
-    assertThat(call.normalizedArguments()).hasToString("[{\"ann\":1}]");
-    assertThat(call.argumentMapKeys()).containsExactly("ann");
+    assertThat(call.asCalled().normalizedArguments()).hasToString("[{\"ann\":1}]");
+    assertThat(call.asCalled().argumentMapKeys()).containsExactly("ann");
+    assertThat(call.normalizedArguments()).hasToString("[{\"bob\":2}]");
+    assertThat(call.argumentMapKeys()).containsExactly("bob");
   }
 }
