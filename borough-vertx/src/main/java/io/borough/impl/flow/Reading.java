@@ -34,6 +34,7 @@ public final class Reading {
   private static final class Taken {
     private volatile boolean any;
     private volatile long bytes;
+    private volatile long firstLength; // a file's read length before the call
     private volatile long readLength; // a file's, which reading only lowers
     private volatile boolean ended;
     private volatile boolean succeeded;
@@ -43,6 +44,7 @@ public final class Reading {
     this.source = source;
     this.file = file;
     this.former = former;
+    taken.firstLength = file == null ? 0 : file.getReadLength();
   }
 
   /**
@@ -134,6 +136,14 @@ public final class Reading {
     taken.succeeded = true;
   }
 
+  private boolean beginsAgain(FileRest rest) {
+    long length = file.getReadLength();
+    if (!former.ended && length == former.firstLength) { // no read has lowered it, or the range was set again
+      return true;
+    }
+    return (length >= rest.bytes() || former.ended && length > 0) && isMoreThanRest(rest.bytes(), rest.fileBytes());
+  }
+
   private boolean isMoreThanRest(long bytes, long fileBytes) {
     return bytes >= fileBytes || bytes > (former.ended ? 0 : Math.max(0, fileBytes - former.bytes));
   }
@@ -150,7 +160,7 @@ public final class Reading {
    */
   public Future<Void> examine(String name) {
     return Future.succeededFuture().compose(now -> FileRest.measure(file))
-        .map(rest -> file.getReadLength() >= rest.bytes() && isMoreThanRest(rest.bytes(), rest.fileBytes()))
+        .map(this::beginsAgain)
         .transform(movedBack -> {
           if (movedBack.failed() || !movedBack.result()) {
             return Future.failedFuture(spent(name));

@@ -59,6 +59,11 @@ class SpentSourcesTest {
           request.payload().stream("body").pause();
           refused.tryFail(new HandlerException(503, "BUSY", "try again"));
         }).resume()));
+    NODE.serve("hasty", request -> {
+      request.payload().stream("body").exceptionHandler(e -> { }).handler(buffer -> { }).resume();
+      return Future.future(refused -> NODE.vertx().runOnContext(
+          now -> refused.fail(new HandlerException(503, "BUSY", "try again"))));
+    });
     NODE.serve("count", request -> count(request.payload().stream("body")).map(bytes -> Payload.of("" + bytes)));
     NODE.serve("reply", request -> Future.succeededFuture(Payload.of(null).stream("body", replied)));
   }
@@ -133,6 +138,28 @@ class SpentSourcesTest {
     assertThat(await(call(() -> partition().putBlob(Buffer.buffer("moved"), file.setReadPos(0))))).isEqualTo(BYTES);
     for (int part = 0; part < 2; part++) {
       assertThat(await(send("count", with(file.setReadPos(part * 70).setReadLength(70))))).isEqualTo("70");
+    }
+  }
+
+  @Test
+  void aShortRangeIsSentAfterOneThatReachedBeyondTheEnd() throws IOException {
+    AsyncFile file = file(1_000);
+    assertThat(await(send("count", with(file.setReadPos(900).setReadLength(1_000))))).isEqualTo("100");
+    assertThat(await(send("count", with(file.setReadPos(0).setReadLength(70))))).isEqualTo("70");
+    assertSpent(send("count", with(file)), "the stream body");
+  }
+
+  @Test
+  void aRangeIsSentAgainAfterARefusalThatOvertookItsFirstBuffer() throws IOException {
+    for (int round = 0; round < 20; round++) { // the first read may also win
+      AsyncFile file = file(200_000);
+      Payload payload = with(file.setReadPos(70).setReadLength(100_000));
+      assertThat(failure(send("hasty", payload))).hasMessageContaining("try again");
+      await(payload.sent("body").otherwiseEmpty());
+      await(file.read(Buffer.buffer(), 0, 0, 1)); // after the read that is open
+      Future<Payload> again = call(
+          () -> NODE.borough().request("count", with(file.setReadPos(70).setReadLength(100_000)), PATIENT));
+      assertThat(await(again).<String>body()).isEqualTo("100000");
     }
   }
 
