@@ -153,6 +153,7 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
   }
 
   private void requestEnded() {
+    fetching = false;
     BoroughException mismatch = digests.mismatch();
     if (mismatch != null) {
       fail(mismatch);

@@ -127,6 +127,22 @@ class SlowClientsTest {
     }
   }
 
+  @Test
+  void aClientThatHasSentAllIsNotWaitedForWhileTheReaderIsPaused() {
+    AtomicInteger received = new AtomicInteger();
+    AtomicReference<RequestBodyStream> body = new AtomicReference<>();
+    int port = serve(exchange -> {
+      body.set(new RequestBodyStream(context, exchange.request(), Buffer.buffer(), BodyDigests.NONE, Ticker.SYSTEM));
+      body.get().handler(chunk -> received.addAndGet(chunk.length())).resume();
+    });
+    try (RawHttp http = new RawHttp(port).request("PUT", "/", null, CHUNKED).chunk(new byte[1])) {
+      Awaitility.await().until(() -> received.get() == 1);
+      on(() -> Future.succeededFuture(body.get().pause())); // after the next chunk was asked for
+      http.chunk(new byte[0]);
+      Awaitility.await().until(() -> waited(body.get(), System.nanoTime()) == 0);
+    }
+  }
+
   private long waited(RequestBodyStream body, long now) {
     return on(() -> Future.succeededFuture(body.waitedNanos(now)));
   }
