@@ -62,7 +62,8 @@ public final class Reading {
     }
     Taken former = inner == null ? null : SPENT.get(inner);
     if (inner instanceof AsyncFile file) {
-      return new Reading(source, file, former == null || hasNewRange(file, former) ? null : former);
+      // A file that was given up before its end may hold a buffer of that range, which only the examination drops.
+      return new Reading(source, file, former == null || former.ended && hasNewRange(file, former) ? null : former);
     } else if (former != null && !(former.ended && former.succeeded)) {
       throw spent(name);
     }
@@ -138,7 +139,7 @@ public final class Reading {
 
   private boolean beginsAgain(FileRest rest) {
     long length = file.getReadLength();
-    if (!former.ended && length == former.firstLength) { // no read has lowered it, or the range was set again
+    if (hasNewRange(file, former) || !former.ended && length == former.firstLength) { // or no read has lowered it
       return true;
     }
     return (length >= rest.bytes() || former.ended && length > 0) && isMoreThanRest(rest.bytes(), rest.fileBytes());

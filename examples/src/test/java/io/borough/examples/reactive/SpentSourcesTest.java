@@ -149,17 +149,18 @@ class SpentSourcesTest {
     assertSpent(send("count", with(file)), "the stream body");
   }
 
-  @Test
-  void aRangeIsSentAgainAfterARefusalThatOvertookItsFirstBuffer() throws IOException {
-    for (int round = 0; round < 20; round++) { // the first read may also win
-      AsyncFile file = file(200_000);
-      Payload payload = with(file.setReadPos(70).setReadLength(100_000));
-      assertThat(failure(send("hasty", payload))).hasMessageContaining("try again");
+  @ParameterizedTest
+  @ValueSource(strings = {"busy", "hasty"})
+  void aRangeThatIsSetAgainIsSentWholeAfterARefusal(String refuser) throws IOException {
+    for (int round = 0; round < 12; round++) { // the refusal races with the reads
+      AsyncFile file = file(900_000);
+      Payload payload = with(file.setReadPos(70).setReadLength(800_000));
+      assertThat(failure(send(refuser, payload))).hasMessageContaining("try again");
       await(payload.sent("body").otherwiseEmpty());
       await(file.read(Buffer.buffer(), 0, 0, 1)); // after the read that is open
       Future<Payload> again = call(
-          () -> NODE.borough().request("count", with(file.setReadPos(70).setReadLength(100_000)), PATIENT));
-      assertThat(await(again).<String>body()).isEqualTo("100000");
+          () -> NODE.borough().request("count", with(file.setReadPos(70).setReadLength(800_000)), PATIENT));
+      assertThat(await(again).<String>body()).isEqualTo("800000");
     }
   }
 
