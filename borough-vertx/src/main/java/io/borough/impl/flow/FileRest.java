@@ -17,11 +17,17 @@ record FileRest(long bytes, long fileBytes) {
    * <p>A file that was paused with a buffer in its queue reads on when it is resumed, and also when it gets a handler.
    * Both together would read parts twice, so it is first resumed without a handler. A read that is still open then
    * moves the position, and lowers the read length by as much. So the read length does the counting.
+   *
+   * @param released completes when the file's former reader has removed its handlers, which would stop the measurement
    */
-  static Future<FileRest> measure(AsyncFile file) {
+  static Future<FileRest> measure(AsyncFile file, Future<Void> released) {
+    long readLength = file.getReadLength(); // at once, because that reader's further reads move the file too
+    return released.transform(free -> measure(file, readLength));
+  }
+
+  private static Future<FileRest> measure(AsyncFile file, long readLength) {
     Promise<Void> ended = Promise.promise();
     file.handler(null).endHandler(null).exceptionHandler(ended::tryFail);
-    long readLength = file.getReadLength();
     file.resume();
     return afterOpenReads(file).compose(idle -> file.size()).compose(size -> {
       long unread = Math.max(0, size - (readLength - file.getReadLength()));

@@ -38,6 +38,12 @@ public final class Reading {
     private volatile long readLength; // a file's, which reading only lowers
     private volatile boolean ended;
     private volatile boolean succeeded;
+    private volatile boolean stopped;
+    private volatile Future<Void> released = Future.succeededFuture(); // refers to no source once it is complete
+
+    boolean isBeingRead() {
+      return !ended && !stopped && !released.isComplete();
+    }
   }
 
   private Reading(ReadStream<?> source, AsyncFile file, Taken former) {
@@ -123,6 +129,16 @@ public final class Reading {
     }
   }
 
+  /** Notes that the call may use the source until a future is complete, which can be after the call's own end. */
+  public void lastsUntil(Future<Void> released) {
+    taken.released = released;
+  }
+
+  /** Notes that the call reads no more, though it may have yet to release the source. */
+  public void stopped() {
+    taken.stopped = true;
+  }
+
   /** Notes the source's end, and returns whether the source was whole, and not the rest that a former call has left. */
   public boolean ended() {
     taken.ended = true;
@@ -160,7 +176,10 @@ public final class Reading {
    * @return fails with {@code INVALID_ARGUMENT} when the file is spent; otherwise it counts as new from then on
    */
   public Future<Void> examine(String name) {
-    return Future.succeededFuture().compose(now -> FileRest.measure(file))
+    if (former.isBeingRead()) {
+      return Future.failedFuture(spent(name));
+    }
+    return FileRest.measure(file, former.ended ? Future.succeededFuture() : former.released)
         .map(this::beginsAgain)
         .transform(movedBack -> {
           if (movedBack.failed() || !movedBack.result()) {

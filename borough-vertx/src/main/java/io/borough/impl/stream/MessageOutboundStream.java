@@ -132,6 +132,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       return;
     }
     try {
+      note(use -> use.lastsUntil(ended.future()));
       note(Reading::began);
       source.handler(this::read);
     } catch (Throwable e) { // the source has ended or was closed
@@ -424,6 +425,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
 
   /** Returns false when the stream had ended before. */
   private boolean setEnded() {
+    note(Reading::stopped);
     return !state.getAndUpdate(now -> now.hasEnded() ? now
         : offered && now == State.WAITING ? State.UNUSED : State.OVER).hasEnded();
   }

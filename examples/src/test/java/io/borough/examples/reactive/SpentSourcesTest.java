@@ -13,9 +13,12 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
+import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.AsyncFile;
 import io.vertx.core.file.OpenOptions;
@@ -25,7 +28,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,6 +69,14 @@ class SpentSourcesTest {
       return Future.future(refused -> NODE.vertx().runOnContext(
           now -> refused.fail(new HandlerException(503, "BUSY", "try again"))));
     });
+    NODE.serve("late", request -> Future.future(refused -> {
+      AtomicLong bytes = new AtomicLong();
+      request.payload().items("body", Buffer.class).exceptionHandler(e -> { }).handler(buffer -> {
+        if (bytes.addAndGet(buffer.length()) > 50_000) {
+          refused.tryFail(new HandlerException(503, "BUSY", "try again"));
+        }
+      });
+    }));
     NODE.serve("count", request -> count(request.payload().stream("body")).map(bytes -> Payload.of("" + bytes)));
     NODE.serve("reply", request -> Future.succeededFuture(Payload.of(null).stream("body", replied)));
   }
@@ -126,6 +139,49 @@ class SpentSourcesTest {
     assertSpent(call(() -> partition().putBlob(KEY, file)), "the stream");
     assertSpent(call(() -> partition().importFrom(file)), "the stream");
     assertThat(await(partition().blobInfo(KEY))).isNull();
+  }
+
+  /** The reader's reset follows its refusal, so the refused request lets go of the file after the retry has begun. */
+  @Test
+  void aRetryFromTheRefusalsCallbackIsRefusedUnlessItMovesTheFileBack() throws IOException {
+    Path path = Files.write(folder.resolve("retried"), new byte[BYTES]);
+    for (int round = 0; round < 10; round++) { // the reset races with the callback
+      assertSpent(retriedAtOnce(path, file -> file), "the stream body");
+      assertThat(await(retriedAtOnce(path, file -> file.setReadPos(0)))).isEqualTo("" + BYTES);
+    }
+  }
+
+  /** Calls from a worker, for which the refusal and the reset both wait in a queue. */
+  private static Future<String> retriedAtOnce(Path path, UnaryOperator<AsyncFile> prepare) {
+    Promise<Payload> reply = Promise.promise();
+    Deployable caller = context -> NODE.vertx().fileSystem().open(path.toString(), new OpenOptions())
+        .onSuccess(file -> NODE.borough().request("late", with(file), PATIENT)
+            .recover(refused -> NODE.borough().request("count", with(prepare.apply(file)), PATIENT))
+            .eventually(file::close).onComplete(reply));
+    return NODE.vertx().deployVerticle(caller, new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER))
+        .compose(id -> reply.future().eventually(() -> NODE.vertx().undeploy(id))).map(Payload::body);
+  }
+
+  @Test
+  void aFileThatAnotherRequestStillSendsIsRefused() throws IOException {
+    AsyncFile file = file(BYTES);
+    Promise<Void> held = Promise.promise();
+    Promise<Payload> answer = Promise.promise();
+    NODE.serve("holding", request -> {
+      ReadStream<Buffer> body = request.payload().stream("body");
+      body.exceptionHandler(e -> { }).handler(first -> {
+        body.pause();
+        held.tryComplete();
+      }).resume();
+      return answer.future();
+    });
+    Future<String> first = send("holding", with(file));
+    await(held.future());
+
+    assertSpent(send("count", with(file)), "the stream body");
+
+    answer.fail(new HandlerException(503, "BUSY", "try again"));
+    assertThat(failure(first)).hasMessageContaining("try again");
   }
 
   @Test
