@@ -87,7 +87,7 @@ final class PartitionAdmission implements CallScheduler.Waiter {
     if (request.trigger() == null) {
       paceOf(request).begun(waitingLike(request), shared.ticker().nanos());
     }
-    return scheduler.begin(this);
+    return scheduler.begin(this, request.remainingNanos());
   }
 
   /** Refuses the requests that have waited too long first, so that they do not cost the partition its place. */

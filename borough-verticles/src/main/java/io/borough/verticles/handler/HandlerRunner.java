@@ -199,7 +199,7 @@ final class HandlerRunner {
       if (refusal != null) {
         end(request, refusal);
       } else {
-        request.schedule(scheduler.begin(this));
+        request.schedule(scheduler.begin(this, request.remainingNanos()));
       }
       return refusal == null;
     }

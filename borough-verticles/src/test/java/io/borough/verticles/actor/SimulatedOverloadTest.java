@@ -123,8 +123,8 @@ class SimulatedOverloadTest extends OverloadContract {
 
   /** The calls wait as long polls do, but each further one would wait longer. */
   @ParameterizedTest
-  @CsvSource({"0, 0", "1, 60000", "10, 3000"})
-  void callsThatQueueForAPoolAreAnsweredAtItsCapacityBesideAFewSlowOnes(int slowCalls, int slowMs) {
+  @CsvSource({"0, 0", "1, 60000", "10, 3000", "100, 60000", "900, 30000"})
+  void callsThatQueueForAPoolAreAnsweredAtItsCapacityBesideSlowOnes(int slowCalls, int slowMs) {
     List<Future<Void>> connections = new ArrayList<>(Collections.nCopies(20, Future.succeededFuture()));
     borough.requestHandler(request -> {
       if (request.payload().<String>body().startsWith("poll ")) {

@@ -132,13 +132,17 @@ public final class CallScheduler {
     }
   }
 
-  /** Begins a call, also one that {@link #mayBegin} has not allowed. The caller must {@link Call#end} it. */
-  public Call begin(Waiter waiter) {
+  /**
+   * Begins a call, also one that {@link #mayBegin} has not allowed. The caller must {@link Call#end} it.
+   *
+   * @param remainingNanos until the call's deadline
+   */
+  public Call begin(Waiter waiter, long remainingNanos) {
     long nowNanos = ticker.nanos();
     if (waiter == next && begunByNext++ == 0) {
       pace.begun(line.size(), nowNanos);
     }
-    Call call = new Call(budget.begin(), nowNanos);
+    Call call = new Call(budget.begin(remainingNanos), nowNanos);
     lookLater();
     return call;
   }

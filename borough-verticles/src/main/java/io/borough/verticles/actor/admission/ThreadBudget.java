@@ -2,6 +2,7 @@ package io.borough.verticles.actor.admission;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,8 @@ import java.util.concurrent.TimeUnit;
  *       callbacks, which cannot be timed.
  *   <li>The open calls count only while they move like a queue, as those do that wait for the log or a pool. If none
  *       progresses, or the oldest ones do not end, they wait for a time, an event, or a call that has not begun. Then
- *       the limit applies to the calls that begin between two looks.
+ *       the limit applies to the calls that begin between two looks. Beside long polls, calls with a far shorter
+ *       timeout than theirs are no such polls, and go on counting.
  * </ul>
  *
  * <p>A mistake here only delays a call, so these estimates follow each measurement. Thread: the context.
@@ -34,21 +36,22 @@ final class ThreadBudget {
   /** An age in looks, so that a stall makes no call old. It passes before a {@link QueuePace} has an estimate. */
   private static final int OLD_LOOKS = 8;
   private static final int MANY_CALLS = 64; // fewer slow calls take little of the limit, and must not lift it
+  private static final int FAR_SHORTER = 3; // the factor between two timeouts
 
   private final int maxOpen;
-  private final Map<Long, Long> lookOfCall = new LinkedHashMap<>(); // when each open call began, the oldest first
+  private final Map<Long, OpenCall> calls = new LinkedHashMap<>(); // by number, the oldest first
   private final long[] headEnds = new long[OLD_LOOKS]; // of the last looks: the number behind 2 * MANY_CALLS open calls
   private long limit; // of the open calls
   private long costNanos = ROUND_NANOS / FIRST_CALLS; // the thread's time for a call
   private long timedCalls;
   private long spentNanos; // in this round
   private long begun;
-  private long firstCounted; // the calls with lower numbers do not count
   private long looks;
   private long oldest = -1; // the number of the oldest open call at the last look
   private long oldestSince; // the look that first found it the oldest
   private boolean polling;
   private boolean manyPoll;
+  private long pollNanos; // the time that a poll had for its answer, when many began to poll
   private int open;
   private int preparing; // those of the open calls that have not reached the application's code
   private long watchedNanos; // the fields below are about the time since then
@@ -56,6 +59,18 @@ final class ThreadBudget {
   private long answers;
   private long lastAnswerNanos;
   private long longestGapNanos; // between two answers
+
+  private static final class OpenCall {
+    private final long look; // in which it began
+    private final long allowedNanos;
+    private boolean counts = true;
+    private boolean isPrepared;
+
+    OpenCall(long look, long allowedNanos) {
+      this.look = look;
+      this.allowedNanos = allowedNanos;
+    }
+  }
 
   ThreadBudget(int maxOpen) {
     this.maxOpen = maxOpen;
@@ -67,21 +82,27 @@ final class ThreadBudget {
   }
 
   /** Returns whether a number of calls take less than a round. */
-  boolean fitsRound(int calls) {
-    return calls * costNanos < ROUND_NANOS;
+  boolean fitsRound(int count) {
+    return count * costNanos < ROUND_NANOS;
   }
 
-  /** Counts a call, and returns the number by which its further steps are noted. */
-  long begin() {
+  /**
+   * Counts a call, and returns the number by which its further steps are noted.
+   *
+   * @param allowedNanos the time until its deadline
+   */
+  long begin(long allowedNanos) {
     open++;
     preparing++;
-    lookOfCall.put(begun, looks);
+    calls.put(begun, new OpenCall(looks, allowedNanos));
     return begun++;
   }
 
   /** Notes that a call reaches the application's code, or ends without doing so. */
   void prepared(long call) {
-    preparing -= call >= firstCounted ? 1 : 0;
+    OpenCall prepared = calls.get(call);
+    prepared.isPrepared = true;
+    preparing -= prepared.counts ? 1 : 0;
     progressed = true;
     assert preparing >= 0 || broken("more calls are prepared than have begun");
   }
@@ -97,8 +118,7 @@ final class ThreadBudget {
   }
 
   void end(long call) {
-    lookOfCall.remove(call);
-    open -= call >= firstCounted ? 1 : 0;
+    open -= calls.remove(call).counts ? 1 : 0;
     progressed = true;
     assert open >= preparing || broken(preparing + " of " + open + " open calls are being prepared");
   }
@@ -122,7 +142,7 @@ final class ThreadBudget {
 
   /** Returns whether a look could change anything, although no call waits. */
   boolean needsLook() {
-    return lookOfCall.size() > 1 || limit < maxOpen;
+    return calls.size() > 1 || limit < maxOpen;
   }
 
   /** Begins the time that the next {@link #look} judges. */
@@ -149,10 +169,23 @@ final class ThreadBudget {
     }
     lookAtOldest();
     lookAtMany();
-    if (!progressed || polling && manyPoll && lagNanos < SHORT_LAG_NANOS) {
-      firstCounted = begun;
-      open = 0;
-      preparing = 0;
+    if (!progressed) {
+      stopCounting(Long.MIN_VALUE);
+    } else if (polling && manyPoll && lagNanos < SHORT_LAG_NANOS) {
+      stopCounting(pollNanos / FAR_SHORTER);
+    }
+  }
+
+  /** Stops counting the open calls that have begun with at least so much time. */
+  private void stopCounting(long leastNanos) {
+    Iterator<OpenCall> each = calls.values().iterator();
+    while (open > 0 && each.hasNext()) {
+      OpenCall call = each.next();
+      if (call.counts && call.allowedNanos >= leastNanos) {
+        call.counts = false;
+        open--;
+        preparing -= call.isPrepared ? 0 : 1;
+      }
     }
   }
 
@@ -170,20 +203,24 @@ final class ThreadBudget {
     polling = isOld(first) && (polling || looks - oldestSince >= OLD_LOOKS);
   }
 
-  /** Many calls poll from when half of the head has stayed, for as long as that many calls are old. */
+  /** Many calls poll from when half of the head has stayed, for as long as that many such calls are old. */
   private void lookAtMany() {
     int slot = (int) (looks % OLD_LOOKS);
     long last = callBehind(MANY_CALLS - 1);
-    manyPoll = isOld(last) && (manyPoll || last < headEnds[slot]);
+    boolean goesOn = manyPoll && isOld(last) && calls.get(last).allowedNanos >= pollNanos / FAR_SHORTER;
+    manyPoll = goesOn || isOld(last) && last < headEnds[slot];
+    if (manyPoll && !goesOn) {
+      pollNanos = calls.get(last).allowedNanos;
+    }
     headEnds[slot] = callBehind(2 * MANY_CALLS);
   }
 
   /** Returns the number of the open call that has so many older ones, or else that of the next call to begin. */
   private long callBehind(int older) {
-    return lookOfCall.keySet().stream().skip(older).findFirst().orElse(begun);
+    return calls.keySet().stream().skip(older).findFirst().orElse(begun);
   }
 
   private boolean isOld(long call) {
-    return looks - lookOfCall.getOrDefault(call, looks) >= OLD_LOOKS;
+    return calls.containsKey(call) && looks - calls.get(call).look >= OLD_LOOKS;
   }
 }

@@ -18,7 +18,7 @@ class ThreadBudgetTest {
   private int fill() {
     int begun = 0;
     for (; budget.hasRoom(); begun++) {
-      open.add(budget.begin());
+      open.add(budget.begin(5_000 * MS));
     }
     return begun;
   }
@@ -60,7 +60,7 @@ class ThreadBudgetTest {
 
   @Test
   void aVerySlowFirstCallIsSoonForgotten() {
-    open.add(budget.begin());
+    open.add(budget.begin(5_000 * MS));
     finish(1, 2_000);
     budget.nextRound();
     assertThat(fill()).isOne();
