@@ -269,6 +269,21 @@ public final class BoroughWeb {
   }
 
   /**
+   * Does what {@link #socketHandler(Borough, String, RequestOptions)} does, for messages that count only as a whole,
+   * such as the parts of a file. The request's stream ends normally only if the client closes with 1000. It fails at
+   * 1001, which a browser sends when its page is closed.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @param options of every call; are copied
+   * @return a handler for a GET route
+   * @throws IllegalArgumentException when the options have an id or a principal, or are those of a read
+   */
+  public static Handler<RoutingContext> uploadSocketHandler(Borough borough, String partition, RequestOptions options) {
+    return callHandler(borough, partition, options, SocketRoute::serveUpload);
+  }
+
+  /**
    * Returns a handler that limits the bodies which a later {@link #blobHandler} or {@link #streamHandler} takes. A
    * longer body fails with {@code PAYLOAD_TOO_LARGE}, before any of it is read if it has a {@code Content-Length}.
    *

@@ -14,6 +14,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.WebSocketFrame;
 import io.vertx.core.json.JsonObject;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -38,6 +39,7 @@ public final class SocketRoute {
   private final ServerWebSocket socket;
   private final CloseFrameGuard guard;
   private final HandlerCall call;
+  private final Set<Short> endCodes; // by which the client ends the request's stream normally
   private final ClientBytes received;
   private final Promise<Void> over = Promise.promise();
   private boolean hasSent; // the client
@@ -47,16 +49,27 @@ public final class SocketRoute {
   private Buffer line = Buffer.buffer(); // of the reply, whose end has not arrived
   private Future<Void> lastWrite = Future.succeededFuture();
 
-  private SocketRoute(Context context, ServerWebSocket socket, CloseFrameGuard guard, HandlerCall call) {
+  private SocketRoute(Context context, ServerWebSocket socket, CloseFrameGuard guard, HandlerCall call,
+      Set<Short> endCodes) {
     this.context = context;
     this.socket = socket;
     this.guard = guard;
     this.call = call;
+    this.endCodes = endCodes;
     this.received = new ClientBytes(context, () -> socket.fetch(1));
   }
 
   /** Accepts a WebSocket. Fails, or throws, with what the exchange has to answer instead. */
   public static Future<Void> serve(RouteExchange exchange, HandlerCall call) {
+    return accept(exchange, call, Set.of(NORMAL, GOING_AWAY));
+  }
+
+  /** Does what {@link #serve} does, but takes the messages of a client that goes away for cut off. */
+  public static Future<Void> serveUpload(RouteExchange exchange, HandlerCall call) {
+    return accept(exchange, call, Set.of(NORMAL));
+  }
+
+  private static Future<Void> accept(RouteExchange exchange, HandlerCall call, Set<Short> endCodes) {
     HttpServerRequest request = exchange.request();
     if (!request.canUpgradeToWebSocket()) {
       throw ErrorCode.INVALID_ARGUMENT.failure("this path takes only a WebSocket, over HTTP/1.1");
@@ -65,7 +78,8 @@ public final class SocketRoute {
           + " WebSocket: an asynchronous handler must pause the request first");
     }
     CloseFrameGuard guard = CloseFrameGuard.of(request.connection());
-    return request.toWebSocket().onSuccess(socket -> new SocketRoute(exchange.context(), socket, guard, call).begin())
+    return request.toWebSocket()
+        .onSuccess(socket -> new SocketRoute(exchange.context(), socket, guard, call, endCodes).begin())
         .onFailure(refused -> NettyChannels.remove(request.connection(), guard)) // the client may ask again
         .mapEmpty();
   }
@@ -103,7 +117,7 @@ public final class SocketRoute {
 
   private boolean isClosedInOrder() {
     Short code = socket.closeStatusCode();
-    return guard.hasClientClosedFirst() && code != null && (code == NORMAL || code == GOING_AWAY);
+    return guard.hasClientClosedFirst() && code != null && endCodes.contains(code);
   }
 
   private void failed(Throwable cause) {

@@ -138,6 +138,8 @@ class StreamingRoutesTest {
     router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
     router.route().failureHandler(BoroughWeb.failureHandler());
     // end
+    router.get("/logs/:camera/upload")
+        .handler(BoroughWeb.uploadSocketHandler(borough, "log/:camera", new RequestOptions().setTimeoutMs(60_000)));
     // snippet: send-stream
     router.get("/report").handler(routing -> borough.request("log/report", Payload.of(null))
         .onSuccess(reply -> BoroughWeb.send(routing, reply.stream("body")))
@@ -622,6 +624,19 @@ class StreamingRoutesTest {
     }));
 
     assertThat(await(code.future())).isEqualTo(1_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"upload, 1000, true", "upload, 1001, false", "socket, 1001, true"})
+  void anUploadIsWholeOnlyIfItsClientClosesWith1000(String route, short code, boolean whole) {
+    WebSocket socket = connect("/logs/" + route + code + "/" + route, new ArrayList<>());
+    Future<Long> read = count(callOf(route + code).in());
+
+    socket.writeTextMessage("12");
+    socket.close(code);
+
+    until(read::isComplete);
+    assertThat(read.succeeded()).isEqualTo(whole);
   }
 
   @Test
