@@ -316,8 +316,9 @@ class SimulatedSnapshotsTest {
       writeElsewhere();
       change(20_000);
     });
+    scenario.await(view.awaitCurrent(LIMIT));
+    assertThat(calls).isEqualTo(called.size()); // the node's first listing will check a few rows by the function
     assertHasARowForEachEntry(view);
-    assertThat(calls).isEqualTo(called.size());
   }
 
   @ParameterizedTest
