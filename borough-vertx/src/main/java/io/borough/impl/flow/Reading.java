@@ -90,7 +90,9 @@ public final class Reading {
       return CallerContext.failed(vertx, spent);
     }
     if (!reading.isDoubtfulFile()) {
-      return call.apply(reading);
+      Promise<Void> released = Promise.promise(); // the call's own future may refer to the source for good
+      reading.lastsUntil(released.future());
+      return call.apply(reading).andThen(done -> released.complete());
     }
     Promise<Void> checked = CallerContext.promise(vertx);
     reading.examine("the stream").onComplete(checked);
@@ -116,7 +118,7 @@ public final class Reading {
         SPENT.put(each, taken);
       }
     }
-    if (file != null) {
+    if (file != null && !taken.stopped) { // a retry may be comparing these with the file as it stood at its start
       taken.bytes += bytes;
       taken.readLength = file.getReadLength();
     }
@@ -141,7 +143,7 @@ public final class Reading {
 
   /** Notes the source's end, and returns whether the source was whole, and not the rest that a former call has left. */
   public boolean ended() {
-    taken.ended = true;
+    taken.ended |= !taken.stopped;
     if (source instanceof Releasable) { // also an empty one ends only once
       noteClosed(source);
     }
