@@ -94,7 +94,7 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
   }
 
   static <T> ServiceCall<Void> callWith(T value) {
-    return ServiceCall.of(Encoder.class, encoder -> encoder.encode(value));
+    return ServiceCall.of(Encoder.class, encoder -> encoder.encode(value)).asCalled();
   }
 
   /** Returns the keys of the maps in a value, or none if the value cannot be decoded or encoded. */

@@ -21,8 +21,16 @@ record StoredUndo(String method, String digest, Buffer arguments) {
     return new StoredUndo(call.method(), digest, call.arguments());
   }
 
+  /** Some releases store the digest of the objects as the undo's function has left them. */
   boolean isOf(ServiceCall<?> call) {
-    return digest.equals(of(call).digest);
+    if (digest.equals(of(call).digest)) {
+      return true;
+    }
+    try {
+      return digest.equals(Arguments.of(call, null, List.of(), null).digest());
+    } catch (RuntimeException e) { // the function has left objects without a JSON form, which no undo has
+      return false;
+    }
   }
 
   StoredUndo withoutArguments() {
