@@ -103,6 +103,15 @@ class SimulatedOverloadTest extends OverloadContract {
     assertThatNoneIsKeptOut("handled/%d", 3_000, 4_000, 4_000, 0);
   }
 
+  @Test
+  void longPollsBesideFarLongerOnesKeepNoQuickRequestOut() {
+    for (int i = 0; i < 100; i++) {
+      borough.request("handled/long" + i, Payload.of("poll 100000"), new RequestOptions().setTimeoutMs(3_600_000));
+    }
+    pass(2_000);
+    assertThatNoneIsKeptOut("handled/%d", 3_000, 5_000, 15_000, 0);
+  }
+
   private void assertThatNoneIsKeptOut(String partitions, int polls, int leastMs, int mostMs, int quickMs) {
     Callers pollers = poll(partitions, polls, leastMs, mostMs);
     pass(mostMs);

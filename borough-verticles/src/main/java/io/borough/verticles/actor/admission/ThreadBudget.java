@@ -37,6 +37,8 @@ final class ThreadBudget {
   private static final int OLD_LOOKS = 8;
   private static final int MANY_CALLS = 64; // fewer slow calls take little of the limit, and must not lift it
   private static final int FAR_SHORTER = 3; // the factor between two timeouts
+  /** An upload with an idle timeout has an hour, beside which no poll must look short. */
+  private static final long MAX_POLL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final int maxOpen;
   private final Map<Long, OpenCall> calls = new LinkedHashMap<>(); // by number, the oldest first
@@ -210,7 +212,7 @@ final class ThreadBudget {
     boolean goesOn = manyPoll && isOld(last) && calls.get(last).allowedNanos >= pollNanos / FAR_SHORTER;
     manyPoll = goesOn || isOld(last) && last < headEnds[slot];
     if (manyPoll && !goesOn) {
-      pollNanos = calls.get(last).allowedNanos;
+      pollNanos = Math.min(MAX_POLL_NANOS, calls.get(last).allowedNanos);
     }
     headEnds[slot] = callBehind(2 * MANY_CALLS);
   }
