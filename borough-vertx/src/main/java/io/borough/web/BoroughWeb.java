@@ -269,9 +269,20 @@ public final class BoroughWeb {
   }
 
   /**
-   * Does what {@link #socketHandler(Borough, String, RequestOptions)} does, for messages that count only as a whole,
-   * such as the parts of a file. The request's stream ends normally only if the client closes with 1000. It fails at
-   * 1001, which a browser sends when its page is closed.
+   * Does what {@link #socketHandler(Borough, String)} does, for messages that count only as a whole, such as the parts
+   * of a file. The request's stream ends normally only if the client closes with 1000. It fails at 1001, which a
+   * browser sends when its page is closed.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @return a handler for a GET route
+   */
+  public static Handler<RoutingContext> uploadSocketHandler(Borough borough, String partition) {
+    return uploadSocketHandler(borough, partition, new RequestOptions().setTimeoutMs(STREAM_TIMEOUT_MS));
+  }
+
+  /**
+   * Does what {@link #uploadSocketHandler(Borough, String)} does, with other timeouts or further headers.
    *
    * @param borough any node or client
    * @param partition as for {@link #blobHandler}

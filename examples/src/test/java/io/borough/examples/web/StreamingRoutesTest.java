@@ -138,8 +138,7 @@ class StreamingRoutesTest {
     router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
     router.route().failureHandler(BoroughWeb.failureHandler());
     // end
-    router.get("/logs/:camera/upload")
-        .handler(BoroughWeb.uploadSocketHandler(borough, "log/:camera", new RequestOptions().setTimeoutMs(60_000)));
+    router.get("/logs/:camera/upload").handler(BoroughWeb.uploadSocketHandler(borough, "log/:camera"));
     // snippet: send-stream
     router.get("/report").handler(routing -> borough.request("log/report", Payload.of(null))
         .onSuccess(reply -> BoroughWeb.send(routing, reply.stream("body")))
