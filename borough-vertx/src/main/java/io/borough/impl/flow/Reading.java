@@ -68,7 +68,7 @@ public final class Reading {
     }
     Taken former = inner == null ? null : SPENT.get(inner);
     if (inner instanceof AsyncFile file) {
-      // A file that was given up before its end may hold a buffer of that range, which only the examination drops.
+      // A file whose call has failed before its end may hold a buffer of that range, which only examine drops.
       return new Reading(source, file, former == null || former.ended && hasNewRange(file, former) ? null : former);
     } else if (former != null && !(former.ended && former.succeeded)) {
       throw spent(name);

@@ -53,7 +53,7 @@ public final class SharedNode implements Shareable {
     return this;
   }
 
-  /** Ends the uses of failed deployments, whose rollback Vert.x may have given up. */
+  /** Ends the uses of failed deployments, whose rollback Vert.x may have left unfinished. */
   static Future<Void> endFailedUses(Vertx vertx) {
     List<Future<Void>> ends = holder(vertx).failedUses.stream().map(Use::end).toList();
     return Future.join(ends).<Void>mapEmpty().otherwiseEmpty();
