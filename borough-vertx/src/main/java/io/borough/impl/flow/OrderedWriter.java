@@ -20,7 +20,8 @@ import java.util.Queue;
  * prefix of what was written. A batch has the items that have gathered, and waits for no others.
  *
  * <p>A batch that fails takes all later writes with it. So does an item that is refused, but the items before it are
- * still sent.
+ * still sent. A refusal or a failure makes the queue full, so that a loop of writes stops. Once a writer has seen that,
+ * a later task makes room again, so that a writer that waits for room goes on to its end.
  *
  * <p>Thread: any. Handlers are called on the given context, and a future completes on its caller's. Batches are sent on
  * the given context too, unless that is a worker verticle's, whose threads may end before the last batch.
@@ -54,8 +55,10 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
   private BoroughException failure;
   private Handler<Void> drainHandler;
   private boolean owesDrain;
-  private boolean refusedWrite; // since the drain handler was last called
   private boolean seenFull; // since the drain handler was set
+  private boolean blocked; // by a refusal or a failure
+  private boolean unblocking;
+  private boolean unblocked; // since the drain handler was last called
 
   /** Takes the items of a writer. */
   public interface Target<T, E> {
@@ -118,7 +121,7 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
     if (failure == null && !ending) {
       failure = why;
     }
-    refusedWrite = true;
+    blocked = true;
     return why;
   }
 
@@ -183,6 +186,7 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
   private void fail(BoroughException cause) {
     List<Write<E>> unwritten;
     synchronized (this) {
+      blocked |= failure == null;
       failure = cause;
       unwritten = remove(queue.size());
     }
@@ -211,18 +215,27 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
     Handler<Void> handler;
     synchronized (this) {
       handler = drainHandler;
-      boolean drained = isOpen() ? queue.size() <= fullItems / 2 && queuedBytes <= FULL_BYTES / 2 : refusedWrite;
-      if (!owesDrain || handler == null || !drained) {
+      boolean drained = owesDrain && isOpen() && queue.size() <= fullItems / 2 && queuedBytes <= FULL_BYTES / 2;
+      if (handler == null || !drained && !unblocked) {
         return;
       }
       owesDrain = false;
-      refusedWrite = false;
+      unblocked = false;
     }
     handler.handle(null);
   }
 
+  private void unblock() {
+    synchronized (this) {
+      blocked = false;
+      unblocking = false;
+      unblocked = true;
+    }
+    CallerContext.run(context, this::drain);
+  }
+
   private boolean isFull() {
-    return queue.size() >= fullItems || queuedBytes >= FULL_BYTES;
+    return failure == null && (queue.size() >= fullItems || queuedBytes >= FULL_BYTES);
   }
 
   private boolean isOpen() {
@@ -238,18 +251,15 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
     return CallerContext.outliving(context.owner(), finished.future());
   }
 
-  /**
-   * A stream that has failed or ended is full for good, so that a loop of writes stops. A writer that asks after a
-   * refused write still gets a drain: a pipe pauses the source that it has just released.
-   */
   @Override
   public synchronized boolean writeQueueFull() {
-    boolean full = isFull() || !isOpen();
+    if (blocked) {
+      unblocking = unblocking || CallerContext.runLater(sender, this::unblock);
+      return true;
+    }
+    boolean full = isFull();
     seenFull |= full;
     owesDrain |= full;
-    if (refusedWrite) {
-      CallerContext.runLater(context, this::drain);
-    }
     return full;
   }
 
