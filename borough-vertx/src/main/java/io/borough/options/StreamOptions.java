@@ -33,6 +33,9 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
   /** 16 MiB: four batches of the largest default size wait for one other node. */
   public static final long DEFAULT_MAX_OUTBOX_BYTES = 16L * Checks.MIB;
 
+  /** False: a source may begin again by itself or be meant to continue, and only its application knows that. */
+  public static final boolean DEFAULT_REFUSE_SPENT_SOURCES = false;
+
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Integer> WINDOW_BYTES =
       SCHEMA.int32("windowBytes", DEFAULT_WINDOW_BYTES, 4 * Checks.KIB, 64 * Checks.MIB);
@@ -50,6 +53,8 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
       SCHEMA.int32("maxPendingCalls", DEFAULT_MAX_PENDING_CALLS, 1, 10_000_000);
   private static final Option<Long> MAX_OUTBOX_BYTES =
       SCHEMA.int64("maxOutboxBytes", DEFAULT_MAX_OUTBOX_BYTES, 64L * Checks.KIB, 4 * Checks.GIB);
+  private static final Option<Boolean> REFUSE_SPENT_SOURCES =
+      SCHEMA.flag("refuseSpentSources", DEFAULT_REFUSE_SPENT_SOURCES);
 
   /** Makes the default options. */
   public StreamOptions() {
@@ -235,5 +240,24 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
    */
   public StreamOptions setMaxOutboxBytes(long maxOutboxBytes) {
     return set(MAX_OUTBOX_BYTES, maxOutboxBytes);
+  }
+
+  /** {@return whether a call refuses every source from which an earlier call has read} */
+  public boolean isRefuseSpentSources() {
+    return get(REFUSE_SPENT_SOURCES);
+  }
+
+  /**
+   * Sets whether a call refuses every source from which an earlier call has read.
+   *
+   * <p>Borough's own streams and HTTP bodies are refused in any case, and so is a file unless it was moved back. The
+   * option of the node that reads the source counts.
+   *
+   * @param refuseSpentSources true fails the call with {@code INVALID_ARGUMENT}; false, the default, sends whatever the
+   *     source still gives, and logs a warning
+   * @return this
+   */
+  public StreamOptions setRefuseSpentSources(boolean refuseSpentSources) {
+    return set(REFUSE_SPENT_SOURCES, refuseSpentSources);
   }
 }

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -86,7 +87,12 @@ public class SharedNode implements BeforeAllCallback, AfterAllCallback {
 
   /** Starts a client of the node on a Vert.x of its own, which stops after the class's last test at the latest. */
   public Borough client(long requestTimeoutMs) {
-    BoroughOptions options = running.cluster().options(1).setRole(Role.CLIENT).setRequestTimeoutMs(requestTimeoutMs);
+    return client(options -> options.setRequestTimeoutMs(requestTimeoutMs));
+  }
+
+  /** Does as {@link #client(long)}, with options that a function changes. */
+  public Borough client(UnaryOperator<BoroughOptions> change) {
+    BoroughOptions options = change.apply(running.cluster().options(1).setRole(Role.CLIENT));
     Borough client = LocalCluster.create(null, options, RunningTime.CLOCK);
     clients.add(client);
     await(client.start());

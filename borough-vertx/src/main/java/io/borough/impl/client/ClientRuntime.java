@@ -74,7 +74,7 @@ public final class ClientRuntime {
   /** Creates the calling side of a node that is given its time. */
   public ClientRuntime(BoroughOptions options, Ticker ticker, NodeClock clock) {
     this.options = options;
-    this.state = new ClientState(ticker, clock);
+    this.state = new ClientState(ticker, clock, options.getStream().isRefuseSpentSources());
     this.limits = SizeLimits.of(options);
     this.cluster = new ClusterClient(state, limits, options.getRequestTimeoutMs());
     this.callers = new Callers(state, limits.maxBatchBytes());
@@ -86,6 +86,10 @@ public final class ClientRuntime {
   /** Returns the node's ticker, also while the node does not run. */
   public Ticker ticker() {
     return state.ticker();
+  }
+
+  public boolean refusesSpentSources() {
+    return state.refusesSpentSources();
   }
 
   /** Returns the clocks that the log's time follows, also while the node does not run. */

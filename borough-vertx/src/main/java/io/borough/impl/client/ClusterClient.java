@@ -209,7 +209,7 @@ public final class ClusterClient {
     }
     try {
       RequestOptions options = withPrincipal(requestOptions, origin);
-      Future<Void> examined = SentStreams.requireUnspent(payload);
+      Future<Void> examined = SentStreams.requireUnspent(payload, state.refusesSpentSources());
       if (examined != null) {
         RequestOptions own = new RequestOptions(options);
         Promise<Void> checked = CallerContext.promise(state.parts().vertx());

@@ -4,19 +4,24 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.file.AsyncFile;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpServerFileUpload;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.streams.ReadStream;
+import java.time.Duration;
 import java.util.function.Function;
 
 /**
  * One use of an application's source by a call. A source of which a call has taken something is <i>spent</i>: its rest
- * would pass for the whole, so later calls refuse it.
- *
- * <p>Two kinds of source may begin again, and neither says so. A file that was moved back shows it by giving more than
- * was left of it. Another library's stream that a successful call has read to its end shows it by giving anything.
+ * would pass for the whole. Later calls refuse one of Borough's own streams, an HTTP body, and a file that was not
+ * moved back, which shows by giving more than was left of it. Any other source may begin again or be meant to continue,
+ * so it is refused only with {@code stream.refuseSpentSources}.
  *
  * <p>Thread: any, one at a time.
  */
@@ -24,10 +29,12 @@ public final class Reading {
   /** A file's read length begins at the largest number, and no reading lowers it to this. */
   private static final long UNLIMITED = Long.MAX_VALUE / 2;
   private static final WeakStreamMap<Taken> SPENT = new WeakStreamMap<>();
+  private static final LogLimiter LIMITER = new LogLimiter(10, Duration.ofMinutes(1));
+  private static final EscapingLog LOG = new EscapingLog(Reading.class);
 
   private final ReadStream<?> source;
   private final AsyncFile file; // that the source is or wraps; otherwise null
-  private final Taken former; // what the source has yet to show that it gives again; otherwise null
+  private final Taken former; // of a file that has yet to show that it was moved back; otherwise null
   private final Taken taken = new Taken();
 
   /** What a call has taken of a source. */
@@ -37,7 +44,6 @@ public final class Reading {
     private volatile long firstLength; // a file's read length before the call
     private volatile long readLength; // a file's, which reading only lowers
     private volatile boolean ended;
-    private volatile boolean succeeded;
     private volatile boolean stopped;
     private volatile Future<Void> released = Future.succeededFuture(); // refers to no source once it is complete
 
@@ -57,9 +63,10 @@ public final class Reading {
    * Begins a use, without touching the source.
    *
    * @param name for messages, such as "the stream body"
-   * @throws BoroughException {@code INVALID_ARGUMENT} when the source is known to be spent
+   * @param strict the option {@code stream.refuseSpentSources}
+   * @throws BoroughException {@code INVALID_ARGUMENT} when the source is refused
    */
-  public static Reading of(ReadStream<?> source, String name) {
+  public static Reading of(ReadStream<?> source, String name, boolean strict) {
     ReadStream<?> inner = source;
     for (; inner instanceof Releasable own; inner = own.wrapped()) {
       if (SPENT.get(inner) != null) {
@@ -70,10 +77,27 @@ public final class Reading {
     if (inner instanceof AsyncFile file) {
       // A file whose call has failed before its end may hold a buffer of that range, which only examine drops.
       return new Reading(source, file, former == null || former.ended && hasNewRange(file, former) ? null : former);
-    } else if (former != null && !(former.ended && former.succeeded)) {
-      throw spent(name);
+    } else if (former != null) {
+      if (strict || isHttpBody(inner)) {
+        throw spent(name);
+      }
+      warnOfSpent(inner);
     }
-    return new Reading(source, null, former);
+    return new Reading(source, null, null);
+  }
+
+  private static boolean isHttpBody(ReadStream<?> source) {
+    return source instanceof HttpServerRequest || source instanceof HttpServerFileUpload
+        || source instanceof HttpClientResponse;
+  }
+
+  private static void warnOfSpent(ReadStream<?> source) {
+    String type = source.getClass().getName();
+    if (LIMITER.allowsDistinct(type)) {
+      LOG.warn("A stream of the class " + type + " is sent although an earlier call has read from it. Unless the stream"
+          + " begins again by itself, its rest passes for the whole. The option stream.refuseSpentSources refuses such"
+          + " a stream");
+    }
   }
 
   private static boolean hasNewRange(AsyncFile file, Taken former) {
@@ -81,11 +105,12 @@ public final class Reading {
     return length > former.readLength || length < UNLIMITED && former.readLength >= UNLIMITED;
   }
 
-  /** Calls a function with a new use of a source, unless the source is spent. */
-  public static <T> Future<T> use(ReadStream<?> source, Vertx vertx, Function<Reading, Future<T>> call) {
+  /** Calls a function with a new use of a source, unless {@link #of} or {@link #examine} refuses the source. */
+  public static <T> Future<T> use(ReadStream<?> source, Vertx vertx, boolean strict,
+      Function<Reading, Future<T>> call) {
     Reading reading;
     try {
-      reading = of(source, "the stream");
+      reading = of(source, "the stream", strict);
     } catch (BoroughException spent) {
       return CallerContext.failed(vertx, spent);
     }
@@ -96,11 +121,10 @@ public final class Reading {
     }
     Promise<Void> checked = CallerContext.promise(vertx);
     reading.examine("the stream").onComplete(checked);
-    return checked.future().compose(unspent -> use(source, vertx, call));
+    return checked.future().compose(unspent -> use(source, vertx, strict, call));
   }
 
-  /** Returns the refusal of a spent source. */
-  public static BoroughException spent(String name) {
+  private static BoroughException spent(String name) {
     return Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
         name + " was sent before, and what was read of it is gone: a retry needs a new stream"));
   }
@@ -141,18 +165,12 @@ public final class Reading {
     taken.stopped = true;
   }
 
-  /** Notes the source's end, and returns whether the source was whole, and not the rest that a former call has left. */
-  public boolean ended() {
+  /** Notes the source's end. */
+  public void ended() {
     taken.ended |= !taken.stopped;
     if (source instanceof Releasable) { // also an empty one ends only once
       noteClosed(source);
     }
-    return former == null || taken.any;
-  }
-
-  /** Notes that the call has succeeded. */
-  public void succeeded() {
-    taken.succeeded = true;
   }
 
   private boolean beginsAgain(FileRest rest) {

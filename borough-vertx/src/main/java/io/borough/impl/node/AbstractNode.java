@@ -169,7 +169,7 @@ public abstract class AbstractNode implements Borough {
     Context context = CallerContext.of(client.vertx());
     return new FollowingStream<>(context, (delayMs, task) -> context.owner().setTimer(delayMs, now -> task.run()),
         client::isOpen, after, Objects.requireNonNull(subscribe, "subscribe"),
-        Objects.requireNonNull(cursor, "cursor"), client.ticker());
+        Objects.requireNonNull(cursor, "cursor"), client.ticker(), client.refusesSpentSources());
   }
 
   @Override

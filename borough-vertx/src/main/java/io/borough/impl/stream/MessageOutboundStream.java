@@ -95,7 +95,8 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
 
   private void attach() {
     try {
-      reading = source instanceof RepeatableStream ? null : Reading.of(source, "the stream");
+      reading = source instanceof RepeatableStream ? null
+          : Reading.of(source, "the stream", streams.refusesSpentSources());
       if (reading != null && reading.isDoubtfulFile()) {
         examining = true;
         reading.examine("the stream").onComplete(found -> CallerContext.runLater(context, () -> examined(found)));
@@ -144,11 +145,6 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     if (reading != null) {
       event.accept(reading);
     }
-  }
-
-  @Override
-  public void answered() {
-    note(Reading::succeeded);
   }
 
   /** Pauses or resumes the source. One of another thread may throw because it has ended, which is no failure. */
@@ -247,11 +243,8 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   }
 
   private void sourceExhausted() {
-    if (reading == null || reading.ended()) {
-      sourceEnded();
-    } else {
-      sourceFailed(Reading.spent("the stream"));
-    }
+    note(Reading::ended);
+    sourceEnded();
   }
 
   private void sourceEnded() {
@@ -295,9 +288,6 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     }
     if (credit.isAllTaken() && endSent) {
       if (over()) {
-        if (!offered) { // a reply has no answer
-          answered();
-        }
         ended.complete();
       }
       return;

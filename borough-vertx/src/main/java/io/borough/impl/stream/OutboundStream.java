@@ -38,7 +38,4 @@ public interface OutboundStream {
 
   /** Fails the stream as a failure of its source does: after the bytes so far, unless it has ended. Thread: any. */
   void failAfterSent(BoroughException cause);
-
-  /** Notes that the stream's request was answered with success. */
-  void answered();
 }

@@ -60,11 +60,11 @@ class ReadingTest {
   void readsAfterTheRetrysStartDoNotMakeASpentFileLookMovedBack(int lateBytes) {
     Future<Void> examined = onContext(() -> {
       Promise<Void> released = Promise.promise();
-      Reading first = Reading.of(file, "the stream");
+      Reading first = Reading.of(file, "the stream", false);
       first.lastsUntil(released.future());
       read(first, 0, 1_000);
       first.stopped();
-      Future<Void> retry = Reading.of(file, "the stream").examine("the stream");
+      Future<Void> retry = Reading.of(file, "the stream", false).examine("the stream");
       read(first, 1_000, lateBytes);
       if (1_000 + lateBytes == BYTES) {
         first.ended();
@@ -80,11 +80,11 @@ class ReadingTest {
   @Test
   void aFileThatACallStillReadsIsRefusedWhereverItStands(Vertx vertx) {
     Future<String> second = onContext(() -> {
-      Reading.use(file, vertx, first -> {
+      Reading.use(file, vertx, false, first -> {
         read(first, 0, 1_000);
         return Promise.promise().future();
       });
-      return Reading.use(file.setReadPos(0), vertx, reading -> Future.succeededFuture("read"));
+      return Reading.use(file.setReadPos(0), vertx, false, reading -> Future.succeededFuture("read"));
     });
 
     assertThat(failure(second)).hasMessageContaining("was sent before");

@@ -39,6 +39,7 @@ final class Launchers implements AutoCloseable {
       String name = "node-" + (i + 1);
       int httpPort = ports.get(COUNT + i);
       JsonObject options = JsonObject.of("dataDir", folder.resolve(name).toString(), "base", new JsonArray(members),
+          "stream", JsonObject.of("refuseSpentSources", true), // so that no retry sends only the rest of a stream
           "shards", 2, "placement", JsonObject.of("tickMs", 100)); // so that the copies are made soon
       Path config = Files.writeString(folder.resolve(name + ".json"),
           JsonObject.of("borough", options, "http.port", httpPort, "sensor", name).encodePrettily());

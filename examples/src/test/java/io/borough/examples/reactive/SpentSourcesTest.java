@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.Borough;
 import io.borough.Channel;
 import io.borough.ItemStream;
 import io.borough.Partition;
@@ -12,7 +13,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.options.RequestOptions;
+import io.borough.options.StreamOptions;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.CapturedLog;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -22,6 +25,11 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.AsyncFile;
 import io.vertx.core.file.OpenOptions;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,6 +59,7 @@ class SpentSourcesTest {
   private static final Buffer KEY = Buffer.buffer("key");
 
   private static volatile ReadStream<Buffer> replied;
+  private static Borough strict; // a client with refuseSpentSources
 
   private final List<AsyncFile> files = new ArrayList<>();
 
@@ -59,6 +68,8 @@ class SpentSourcesTest {
 
   @BeforeAll
   static void deploy() {
+    strict = NODE.client(options -> options.setRequestTimeoutMs(PATIENT.getTimeoutMs())
+        .setStream(new StreamOptions(options.getStream()).setRefuseSpentSources(true)));
     NODE.serve("busy", request -> Future.future(refused -> request.payload().stream("body").exceptionHandler(e -> { })
         .handler(first -> {
           request.payload().stream("body").pause();
@@ -111,6 +122,10 @@ class SpentSourcesTest {
 
   private static Future<String> send(String partition, Payload payload) {
     return call(() -> NODE.borough().request(partition, payload, PATIENT)).map(Payload::body);
+  }
+
+  private static Future<String> sendStrictly(Payload payload) {
+    return call(() -> strict.request("count", payload, PATIENT)).map(Payload::body);
   }
 
   private static Payload refused(Payload payload) {
@@ -239,25 +254,65 @@ class SpentSourcesTest {
     Future<Long> stored = call(() -> partition().putBlob(KEY, ticks));
     assertThat(failure(stored.recover(cause -> Future.failedFuture(ErrorCode.INTERNAL.failure("" + cause)))))
         .hasMessageContaining("hiccup");
-    assertSpent(call(() -> partition().putBlob(KEY, ticks)), "the stream");
+    assertSpent(call(() -> strict.partition("spent").putBlob(KEY, ticks)), "the stream");
+    assertSpent(call(() -> strict.partition("spent").importFrom(ticks)), "the stream");
+    assertSpent(call(() -> strict.<Buffer, Integer>follow(0, after -> Future.succeededFuture(ticks), Buffer::length)
+        .collect(Collectors.toList())), "the stream");
   }
 
   @Test
-  void anApplicationsOwnSourceIsRefusedAlsoAsItems() {
+  void theOptionRefusesAnApplicationsOwnSourceAlsoAsItems() {
     Ticks ticks = new Ticks(false);
     refused(Payload.of(null).items("body", Object.class, ticks));
-    assertSpent(send("count", Payload.of(null).items("body", Object.class, ticks)), "the stream body");
-    assertSpent(send("count", with(ticks)), "the stream body");
+    assertSpent(sendStrictly(Payload.of(null).items("body", Object.class, ticks)), "the stream body");
+    assertSpent(sendStrictly(with(ticks)), "the stream body");
   }
 
   @Test
-  void aSourceThatHasEndedIsSentAgainOnlyIfItBeginsAgain() {
+  void theOptionRefusesASourceThatHasEnded() {
     Ticks ticks = new Ticks(false);
     ticks.left = 3;
     assertThat(await(send("count", with(ticks)))).isEqualTo("3000");
-    ticks.left = 2;
-    assertThat(await(send("count", with(ticks)))).isEqualTo("2000");
-    assertThat(failure(send("count", with(ticks)))).hasMessageContaining("was sent before");
+    assertSpent(sendStrictly(with(ticks)), "the stream body");
+  }
+
+  @Test
+  void withoutTheOptionAnApplicationsOwnSourceIsSentAgainWithOneWarning() {
+    Ticks ticks = new Ticks(false);
+    refused(with(ticks));
+    try (CapturedLog log = new CapturedLog()) {
+      for (int buffers : List.of(3, 2, 0)) {
+        ticks.left = buffers;
+        assertThat(await(send("count", with(ticks)))).isEqualTo("" + buffers * 1_000);
+      }
+      assertThat(log.text()).containsOnlyOnce(Ticks.class.getName())
+          .contains("its rest passes for the whole", "stream.refuseSpentSources");
+    }
+  }
+
+  @Test
+  void theBodiesOfHttpAreRefusedWithoutTheOption() {
+    Promise<String> upload = Promise.promise();
+    HttpServer server = await(NODE.vertx().createHttpServer().requestHandler(request -> {
+      request.response().setChunked(true).write("a part");
+      retried(request.pause()).onComplete(upload);
+    }).listen(0, "127.0.0.1"));
+    HttpClientAgent client = NODE.vertx().createHttpClient();
+    try {
+      HttpClientRequest request =
+          await(call(() -> client.request(HttpMethod.PUT, server.actualPort(), "127.0.0.1", "/")));
+      Future<HttpClientResponse> download = request.response().map(HttpClientResponse::pause);
+      request.setChunked(true).write("a part");
+      assertSpent(upload.future(), "the stream body");
+      assertSpent(call(() -> download.compose(SpentSourcesTest::retried)), "the stream body");
+    } finally {
+      await(client.close().eventually(server::close));
+    }
+  }
+
+  private static Future<String> retried(ReadStream<Buffer> source) {
+    return NODE.borough().request("busy", with(source), PATIENT)
+        .recover(refused -> NODE.borough().request("count", with(source), PATIENT)).map(Payload::body);
   }
 
   @Test

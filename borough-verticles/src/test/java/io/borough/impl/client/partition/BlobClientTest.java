@@ -52,7 +52,7 @@ public class BlobClientTest {
   private static BlobClient blobOf(Partition partition, Context context) {
     PartitionClient real = (PartitionClient) shared.borough().partition(partition.name());
     return new BlobClient(partition, real::anchor, (ContextInternal) context, SizeLimits.of(new BoroughOptions()), KEY,
-        NodeClock.SYSTEM, Environment.SYSTEM);
+        NodeClock.SYSTEM, Environment.SYSTEM, false);
   }
 
   /** Stores 100,000 bytes with a partition that loses replies, and returns the code of the failure. */

@@ -37,6 +37,7 @@ public final class ClientState {
   private final Semaphore pagesAhead = new Semaphore(MAX_PAGES_AHEAD);
   private final Ticker ticker;
   private final NodeClock clock;
+  private final boolean refusesSpentSources;
   private volatile Parts parts; // null while the node does not run
   private volatile boolean stopped;
 
@@ -45,9 +46,10 @@ public final class ClientState {
       MessageStreams streams, RequestRouter router, RequestClient requests, ClientSessions sessions,
       ByteBudget.Account turnWrites, Feeds feeds, NodeBus bus) {}
 
-  public ClientState(Ticker ticker, NodeClock clock) {
+  public ClientState(Ticker ticker, NodeClock clock, boolean refusesSpentSources) {
     this.ticker = ticker;
     this.clock = clock;
+    this.refusesSpentSources = refusesSpentSources;
   }
 
   public Ticker ticker() {
@@ -56,6 +58,10 @@ public final class ClientState {
 
   public NodeClock clock() {
     return clock;
+  }
+
+  public boolean refusesSpentSources() {
+    return refusesSpentSources;
   }
 
   Semaphore pagesAhead() {

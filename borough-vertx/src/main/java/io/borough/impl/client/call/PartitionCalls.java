@@ -118,6 +118,10 @@ public final class PartitionCalls {
     return node.clock();
   }
 
+  public boolean refusesSpentSources() {
+    return node.refusesSpentSources();
+  }
+
   public Environment environment() {
     return node.ticker().environment();
   }

@@ -53,15 +53,17 @@ public final class PartitionImport {
    */
   public Future<ExportInfo> start(byte[] replaced, Runnable permit) {
     this.permit = permit;
-    return Reading.use(in, context.owner(), reading -> read(reading, replaced));
+    return Reading.use(in, context.owner(), partition.refusesSpentSources(), reading -> read(reading, replaced));
   }
 
   private Future<ExportInfo> read(Reading reading, byte[] replaced) {
-    result.future().onSuccess(imported -> reading.succeeded());
     try {
       in.pause();
       in.exceptionHandler(cause -> step(() -> fail(cause)));
-      in.endHandler(ended -> step(reading.ended() ? reader::end : () -> fail(Reading.spent("the stream"))));
+      in.endHandler(ended -> {
+        reading.ended();
+        step(reader::end);
+      });
       in.handler(part -> {
         reading.took(part.length());
         Buffer own = part.copy(); // its lines are read later, and the stream may fill the buffer again

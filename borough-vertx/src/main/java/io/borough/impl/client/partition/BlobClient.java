@@ -63,16 +63,18 @@ final class BlobClient {
   private final Buffer key;
   private final NodeClock clock;
   private final Environment environment;
+  private final boolean refusesSpentSources;
   private LongPredicate condition = revision -> true;
   private Transaction publishing; // the latest run of the transaction that ends a put
 
   BlobClient(Partition partition, Function<Buffer, UploadAnchor> anchors, Context context, SizeLimits limits,
-      Buffer key, NodeClock clock, Environment environment) {
+      Buffer key, NodeClock clock, Environment environment, boolean refusesSpentSources) {
     this.partition = partition;
     this.anchors = anchors;
     this.context = context;
     this.limits = limits;
     this.clock = clock;
+    this.refusesSpentSources = refusesSpentSources;
     this.environment = environment;
     this.key = key.copy();
   }
@@ -145,7 +147,7 @@ final class BlobClient {
 
   /** Stores a stream, with a time to live unless that is null. */
   Future<Long> put(ReadStream<Buffer> stream, Duration ttl) {
-    return Reading.use(stream, context.owner(), reading -> new Writer(ttl, reading).write(stream));
+    return Reading.use(stream, context.owner(), refusesSpentSources, reading -> new Writer(ttl, reading).write(stream));
   }
 
   /** Returns the revision of the blob, after {@link #put} has succeeded. */
@@ -188,11 +190,8 @@ final class BlobClient {
         Sources.take(stream);
         stream.exceptionHandler(read::tryFail);
         stream.endHandler(ended -> {
-          if (reading.ended()) {
-            read.tryComplete();
-          } else {
-            read.tryFail(Reading.spent("the stream"));
-          }
+          reading.ended();
+          read.tryComplete();
         });
         stream.handler(buffer -> call(read, () -> take(buffer, stream, read)));
         stream.resume();
@@ -201,11 +200,6 @@ final class BlobClient {
           .compose(ended -> waiting.isEmpty() ? written : writeWaiting())
           .andThen(ended -> anchor.stop()) // it outlasts the transaction, which a renewal would make run again
           .compose(revision -> partition.transact(this::publish))
-          .andThen(stored -> {
-            if (stored.succeeded()) {
-              reading.succeeded();
-            }
-          })
           .recover(cause -> {
             call(read, stream::pause);
             giveBack(stream, cause);

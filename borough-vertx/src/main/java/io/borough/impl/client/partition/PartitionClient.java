@@ -210,7 +210,7 @@ public final class PartitionClient implements Partition {
     try {
       return bad != null ? calls.failed(bad)
           : use.apply(new BlobClient(this, this::anchor, CallerContext.of(calls.vertx()), calls.limits(), key,
-          calls.clock(), calls.environment()));
+          calls.clock(), calls.environment(), calls.refusesSpentSources()));
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }

@@ -50,6 +50,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private final Function<C, Future<ReadStream<T>>> subscribe;
   private final Function<T, C> cursorOf;
   private final Ticker ticker;
+  private final boolean refusesSpentSources;
 
   private C last; // the cursor of the last item
   private ReadStream<T> source; // null while there is none
@@ -65,12 +66,14 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private boolean begun; // has asked for a source
 
   public FollowingStream(Context context, Scheduler scheduler, BooleanSupplier nodeRuns, C after,
-      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf, Ticker ticker) {
+      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf, Ticker ticker,
+      boolean refusesSpentSources) {
     super(context);
     this.context = context;
     this.scheduler = scheduler;
     this.nodeRuns = nodeRuns;
     this.ticker = ticker;
+    this.refusesSpentSources = refusesSpentSources;
     this.last = after;
     this.subscribe = subscribe;
     this.cursorOf = cursorOf;
@@ -172,7 +175,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   }
 
   private void read(ReadStream<T> next) {
-    reading = Reading.of(next, "the stream");
+    reading = Reading.of(next, "the stream", refusesSpentSources);
     next.pause().exceptionHandler(cause -> of(next, () -> broken(cause))).endHandler(done -> of(next, this::ended));
     next.handler(item -> of(next, () -> take(item))).fetch(1);
   }
@@ -205,10 +208,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   }
 
   private void ended() {
-    if (!reading.ended()) {
-      throw Reading.spent("the stream");
-    }
-    reading.succeeded();
+    reading.ended();
     source = null;
     ended = true;
     deliver();

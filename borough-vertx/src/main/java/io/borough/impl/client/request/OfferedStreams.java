@@ -76,8 +76,6 @@ final class OfferedStreams {
     offers.forEach((name, offer) -> {
       if (failure != null) {
         offer.giveUp(ErrorCode.STREAM_RESET.failure("the request has failed: " + failure.getMessage(), failure));
-      } else {
-        offer.answered();
       }
       offer.ended().onComplete(ended -> {
         if (offer.isUnused()) {
