@@ -16,8 +16,8 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Stops a connection's reads while the body of the request that has upgraded it to HTTP/2 (h2c) waits for its reader.
@@ -26,10 +26,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * whatever arrives for a paused request.
  *
  * <p>Nor can the client widen the response's window before the body's end. A reader may wait for its own response, so
- * the reads go on once the response has filled that window, within a bound for the whole process.
+ * the reads go on once the response has filled that window, until the heap is about to run out.
  *
- * <p>Vert.x also confirms the upgrade before the body's end. A client such as curl then gives the body up, and begins
- * with HTTP/2. Its request is refused, since both sides would wait for ever.
+ * <p>Vert.x also confirms the upgrade before the body's end. curl then gives the body up, and begins with HTTP/2. Its
+ * request is refused, since both sides would wait for ever. In the body of any other client, the preface is data.
  *
  * <p>Thread: any; the fields belong to the connection's event loop.
  */
@@ -41,8 +41,6 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
   private static final long SILENCE_MS = 1_000;
   private static final String REMEDY = ". Create the server with HttpServerOptions.setHttp2ClearTextEnabled(false)";
   private static final long WAITING_BYTES = 256L * 1_024;
-  private static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / 4;
-  private static final AtomicLong KEPT_BYTES = new AtomicLong(); // of all connections that must go on reading
   private static final EscapingLog LOG = new EscapingLog(UpgradeBackpressure.class);
   private static final LogLimiter LINES = new LogLimiter(1, Duration.ofMinutes(1));
 
@@ -50,13 +48,13 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
   private final Channel channel; // null for a request that cannot have upgraded its connection
   private final Handler<BoroughException> refusalHandler;
   private volatile boolean over;
-  private volatile boolean isUpgrade; // the first stream of a client with prior knowledge is none
+  private volatile boolean mayAbandon; // only curl does, and not with prior knowledge of HTTP/2
   private boolean added;
   private boolean holding;
   private boolean abandoned;
+  private boolean outOfMemory;
   private long takenBytes;
   private long respondedBytes;
-  private long keptBytes;
 
   /**
    * Creates the backpressure of any request. It does nothing for one that is no upgrade.
@@ -76,7 +74,7 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
       if (isInBody()) {
         NettyChannels.addBeforeVertx(request.connection(), this);
         added = true;
-        isUpgrade = true;
+        mayAbandon = Objects.toString(request.getHeader(HttpHeaders.USER_AGENT), "").contains("curl/"); // or libcurl/
       } else {
         over = true;
       }
@@ -84,14 +82,14 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
   }
 
   /**
-   * Refuses a client that awaits {@code 100 Continue}, and has sent the preface in place of its body. A short body
+   * Refuses curl if it awaits {@code 100 Continue}, and has sent the preface in place of its body. A short body
    * would end before any silence.
    *
    * @param first the first part of the body
    * @return whether the request is refused
    */
   boolean refusesAsPreface(Buffer first) {
-    if (!isUpgrade || !request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)) {
+    if (!mayAbandon || !request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)) {
       return false;
     }
     long declared = UnreadBodyDrain.declaredLength(request);
@@ -112,7 +110,7 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
     boolean endsInOpening = chunk.getString(Math.max(0, bytes - OPENING_BYTES), bytes, "ISO-8859-1").contains(PREFACE);
     update(() -> {
       takenBytes += bytes;
-      if (endsInOpening) { // a body may have these bytes too, but then it goes on
+      if (endsInOpening && mayAbandon) { // a body may have these bytes too, but then it goes on
         long end = takenBytes;
         channel.eventLoop().schedule(() -> refuseIfSilent(end), SILENCE_MS, TimeUnit.MILLISECONDS);
       }
@@ -152,14 +150,14 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
       leave();
       return;
     }
-    long excess = Math.max(0, request.bytesRead() - takenBytes - WAITING_BYTES);
+    boolean piledUp = request.bytesRead() - takenBytes > WAITING_BYTES;
     boolean mustRead = respondedBytes >= FIRST_WINDOW_BYTES;
-    hold(excess > 0 && !mustRead);
-    if (mustRead && keep(excess) > MAX_KEPT_BYTES && excess > 0) {
-      leave();
+    if (piledUp && mustRead && !outOfMemory && !HeapReserve.fits()) {
+      outOfMemory = true; // nothing more is read until the response has ended
       refuse(ErrorCode.PAYLOAD_TOO_LARGE.failure("the body of a request that upgrades to HTTP/2 has no backpressure"
-          + " while its response streams, and such bodies may fill only " + MAX_KEPT_BYTES + " bytes" + REMEDY));
+          + " while its response streams, and the heap is full" + REMEDY));
     }
+    hold(outOfMemory || piledUp && !mustRead);
   }
 
   private void hold(boolean wanted) {
@@ -167,13 +165,6 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
       holding = wanted;
       channel.config().setAutoRead(!wanted);
     }
-  }
-
-  /** Returns what all connections keep. */
-  private long keep(long bytes) {
-    long more = bytes - keptBytes;
-    keptBytes = bytes;
-    return KEPT_BYTES.addAndGet(more);
   }
 
   private void refuseIfSilent(long end) {
@@ -197,7 +188,6 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
 
   private void leave() {
     over = true;
-    keep(0);
     hold(false);
     if (added && channel.pipeline().context(this) != null) { // a closed channel has no handlers
       channel.pipeline().remove(this);

@@ -37,8 +37,8 @@ class UploadMemoryTest {
   private static final int HEAP_MIB = 96;
   private static final int LARGE_MIB = 160;
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-  private static final String UPGRADE =
-      "Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABk\r\n\r\n";
+  private static final String UPGRADE_OF_CURL = "User-Agent: curl/7.88.1\r\n"
+      + "Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABk\r\n\r\n";
 
   @TempDir
   private static Path folder;
@@ -108,7 +108,7 @@ class UploadMemoryTest {
     try (Socket client = new Socket("127.0.0.1", URI.create(address).getPort())) {
       client.setSoTimeout(60_000);
       client.getOutputStream().write(("PUT /blobs/half HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100000\r\n"
-          + UPGRADE + "a part" + PREFACE).getBytes(ISO_8859_1));
+          + UPGRADE_OF_CURL + "a part" + PREFACE).getBytes(ISO_8859_1));
       assertThat(new String(client.getInputStream().readAllBytes(), ISO_8859_1))
           .contains("INVALID_ARGUMENT", "setHttp2ClearTextEnabled(false)");
     }
@@ -121,7 +121,7 @@ class UploadMemoryTest {
     try (Socket client = new Socket("127.0.0.1", URI.create(address).getPort())) {
       client.setSoTimeout(60_000);
       client.getOutputStream().write(("PUT /blobs/short HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
-          + length + "\r\nExpect: 100-continue\r\n" + UPGRADE).getBytes(ISO_8859_1));
+          + length + "\r\nExpect: 100-continue\r\n" + UPGRADE_OF_CURL).getBytes(ISO_8859_1));
       readUntil(client, "100"); // the status, in a frame of HTTP/2
       client.getOutputStream().write(PREFACE.getBytes(ISO_8859_1), 0, length);
       assertThat(readUntil(client, "setHttp2ClearTextEnabled(false)")).contains("INVALID_ARGUMENT");
@@ -147,12 +147,35 @@ class UploadMemoryTest {
     assertThat(send(HttpClient.newHttpClient(), put).statusCode()).isEqualTo(204);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anotherClientThanCurlMayPauseAfterThePrefaceInItsBody(boolean awaitsContinue) throws Exception {
+    String path = "/blobs/paused-" + awaitsContinue;
+    try (Socket client = new Socket("127.0.0.1", URI.create(address).getPort())) {
+      client.setSoTimeout(60_000);
+      client.getOutputStream().write(("PUT " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 28\r\n"
+          + (awaitsContinue ? "Expect: 100-continue\r\n" : "") + UPGRADE_OF_CURL.replace("curl", "Java-http-client"))
+          .getBytes(ISO_8859_1));
+      readUntil(client, "101");
+      client.getOutputStream().write(PREFACE.getBytes(ISO_8859_1));
+      Thread.sleep(awaitsContinue ? 0 : 2_000); // longer than the silence for which curl is refused
+      client.getOutputStream().write("rest".getBytes(ISO_8859_1));
+
+      HttpClient reader = HttpClient.newHttpClient();
+      HttpRequest get = HttpRequest.newBuilder(URI.create(address + path)).build();
+      Awaitility.await().atMost(Duration.ofSeconds(30))
+          .untilAsserted(() -> assertThat(send(reader, get).body()).isEqualTo(PREFACE + "rest"));
+    }
+  }
+
   // The client cannot widen the reply's window before it has sent its body, so holding that body back would deadlock.
   @Test
-  void aBodyThatIsEchoedIsKeptInMemoryUpToABoundThatNamesTheOption() throws Exception {
+  void aBodyThatIsEchoedIsRefusedOnlyIfItDoesNotFitTheHeap() throws Exception {
     assertThatThrownBy(() -> send(HttpClient.newHttpClient(), put("/calls/echo", LARGE_MIB)))
         .hasCauseInstanceOf(IOException.class);
-    assertThat(log()).contains("setHttp2ClearTextEnabled(false)");
-    assertThat(send(HttpClient.newHttpClient(), put("/calls/echo", 8)).body().length()).isEqualTo(8 * MIB);
+    assertThat(log()).contains("while its response streams", "setHttp2ClearTextEnabled(false)");
+
+    int fitting = HEAP_MIB * 2 / 5;
+    assertThat(send(HttpClient.newHttpClient(), put("/calls/echo", fitting)).body().length()).isEqualTo(fitting * MIB);
   }
 }
