@@ -4,7 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.HttpContentCompressor;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpConnection;
@@ -22,6 +25,18 @@ public final class NettyChannels {
   /** Returns the channel of a server's connection. */
   public static Channel of(HttpConnection connection) {
     return ((ConnectionBase) connection).channel();
+  }
+
+  /** Returns whether a server's connection compresses responses for the clients that accept that. */
+  public static boolean compresses(HttpConnection connection) {
+    if (!(connection instanceof ConnectionBase tcp)) {
+      return false;
+    }
+    ChannelPipeline pipeline = tcp.channel().pipeline();
+    Http2ConnectionHandler http2 = pipeline.get(Http2ConnectionHandler.class);
+    // Vert.x has two implementations of HTTP/2, whose encoders of this name have no common type.
+    return http2 == null ? pipeline.get(HttpContentCompressor.class) != null
+        : http2.encoder().getClass().getName().endsWith("CompressorHttp2ConnectionEncoder");
   }
 
   /** Adds a handler that sees the messages of a server's connection as Vert.x does, unless that is closed. */

@@ -11,6 +11,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
 import java.util.Map;
 
 /** The response to a GET or HEAD of a blob, with its conditions and its range, for the gateway and for applications. */
@@ -23,8 +24,12 @@ public final class BlobDownload {
 
   /** Reads a request's conditions, and throws {@code INVALID_ARGUMENT} for a malformed one. */
   public BlobDownload(HttpServerRequest request) {
+    this(request, EntityTags.parse("If-Match", request.headers().getAll(HttpHeaders.IF_MATCH)));
+  }
+
+  BlobDownload(HttpServerRequest request, EntityTags ifMatch) {
     this.request = request;
-    this.ifMatch = EntityTags.parse("If-Match", request.headers().getAll(HttpHeaders.IF_MATCH));
+    this.ifMatch = ifMatch;
     this.ifNoneMatch = EntityTags.parse("If-None-Match", request.headers().getAll(HttpHeaders.IF_NONE_MATCH));
   }
 
@@ -83,7 +88,19 @@ public final class BlobDownload {
 
   /** Sets the status and the headers after {@link #open} has succeeded, and ends a response that has no body. */
   public void answer(String contentType) {
-    HttpServerResponse response = request.response().putHeader(HttpHeaders.ETAG, EntityTags.of(blob.revision()))
+    answer(contentType, false);
+  }
+
+  /** Answers on a server that compresses a whole blob for this request, or on one that does not. */
+  void answer(String contentType, boolean compresses) {
+    // A cache finds the copy that a 304 confirms by the form of its tag.
+    boolean weak = compresses && (isCached() ? !ifNoneMatch.hasStrong(blob.revision()) : hasBody() && range == null);
+    if (compresses && (hasBody() ? !weak : request.version() == HttpVersion.HTTP_2)) {
+      // A range is one of the stored bytes, and HTTP/2 would call a bare head compressed. Vert.x removes this header.
+      request.response().putHeader(HttpHeaders.CONTENT_ENCODING, HttpHeaders.IDENTITY);
+    }
+    HttpServerResponse response = request.response()
+        .putHeader(HttpHeaders.ETAG, (weak ? "W/" : "") + EntityTags.of(blob.revision()))
         .putHeader(HttpHeaders.ACCEPT_RANGES, "bytes");
     if (blob.expiresAt() != null) {
       response.putHeader("Borough-Expires", blob.expiresAt().toString());

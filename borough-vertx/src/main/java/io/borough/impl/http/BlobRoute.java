@@ -3,6 +3,7 @@ package io.borough.impl.http;
 import io.borough.Borough;
 import io.borough.Partition;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.NettyChannels;
 import io.borough.impl.client.partition.PartitionClient;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -14,10 +15,13 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.streams.ReadStream;
 import java.util.Objects;
 import java.util.function.LongPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads, stores and deletes blobs for requests to an application's own server. */
 public final class BlobRoute {
   private static final String METHODS = "GET, HEAD, PUT, DELETE";
+  private static final Pattern NO_CODING = Pattern.compile("(?i)|identity *(;.*)?|[^;]*; *q=0(\\.0*)?");
 
   private final Borough borough;
   private final NameTemplate partitions;
@@ -52,23 +56,28 @@ public final class BlobRoute {
     if (!response.headers().contains(HttpHeaders.CACHE_CONTROL)) {
       response.putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
     }
-    BlobDownload download = new BlobDownload(exchange.request());
+    BlobDownload download = new BlobDownload(exchange.request(), ifMatchOf(exchange.request().headers()));
     return download.open(partition, key).compose(body -> {
       if (exchange.isOpen()) {
-        forbidCompression(exchange.request(), body != null);
-        download.answer(type);
+        download.answer(type, isCompressed(exchange.request()));
       }
       return body == null ? Future.succeededFuture() : exchange.stream(body, Future.succeededFuture());
     });
   }
 
-  /** The strong tag and the ranges are those of the stored bytes. HTTP/2 would also call a bare head compressed. */
-  private static void forbidCompression(HttpServerRequest request, boolean hasBody) {
-    MultiMap headers = request.response().headers();
-    if (request.headers().contains(HttpHeaders.ACCEPT_ENCODING) && !headers.contains(HttpHeaders.CONTENT_ENCODING)
-        && (hasBody || request.version() == HttpVersion.HTTP_2)) {
-      headers.set(HttpHeaders.CONTENT_ENCODING, HttpHeaders.IDENTITY);
-    }
+  /** Returns whether the server compresses a response. It does not tell its codings, so any coding counts. */
+  private static boolean isCompressed(HttpServerRequest request) {
+    return request.version() != HttpVersion.HTTP_1_0
+        && !request.response().headers().contains(HttpHeaders.CONTENT_ENCODING)
+        && request.headers().getAll(HttpHeaders.ACCEPT_ENCODING).stream().flatMap(list -> Stream.of(list.split(",")))
+            .anyMatch(coding -> !NO_CODING.matcher(coding.strip()).matches())
+        && NettyChannels.compresses(request.connection());
+  }
+
+  /** The weak tag of a compressed blob names its revision as exactly as the strong tag does. */
+  private static EntityTags ifMatchOf(MultiMap headers) {
+    EntityTags tags = EntityTags.parse("If-Match", headers.getAll(HttpHeaders.IF_MATCH));
+    return tags == null ? null : tags.strengthened();
   }
 
   /** Stores a body, or deletes for null. The first read spares a vain upload, and protects a value that is no blob. */
@@ -91,7 +100,7 @@ public final class BlobRoute {
 
   /** Returns the revisions that a change may replace, with 0 for an absent blob; null without a condition. */
   private static LongPredicate conditionOf(MultiMap headers) {
-    EntityTags match = EntityTags.parse("If-Match", headers.getAll(HttpHeaders.IF_MATCH));
+    EntityTags match = ifMatchOf(headers);
     EntityTags noneMatch = EntityTags.parse("If-None-Match", headers.getAll(HttpHeaders.IF_NONE_MATCH));
     if (match == null && headers.contains("If-Unmodified-Since")) {
       throw ErrorCode.INVALID_ARGUMENT.failure("If-Unmodified-Since: a blob has no date; use If-Match");

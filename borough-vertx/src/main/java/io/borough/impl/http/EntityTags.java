@@ -91,6 +91,11 @@ public record EntityTags(boolean any, List<String> tags) {
     return any || tags.contains(tag) || tags.contains("W/" + tag);
   }
 
+  /** Returns these tags in their strong forms. */
+  EntityTags strengthened() {
+    return new EntityTags(any, tags.stream().map(tag -> tag.substring(tag.indexOf('"'))).toList());
+  }
+
   /** Returns the only revision that matches; empty when there are several tags, or one that is not a revision. */
   public OptionalLong onlyRevision() {
     Matcher revision = REVISION.matcher(tags.size() == 1 ? tags.get(0) : "");

@@ -60,6 +60,7 @@ import io.vertx.ext.web.handler.BasicAuthHandler;
 import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.handler.CorsHandler;
 import io.vertx.junit5.VertxExtension;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -83,6 +84,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -309,21 +311,46 @@ class StreamingRoutesTest {
         .isEqualTo(types);
   }
 
-  @BothVersions
-  void aStrongTagStandsForOneSequenceOfBytesOnAServerThatCompresses(HttpVersion http, Vertx vertx) {
-    port = await(vertx.createHttpServer(new HttpServerOptions().setCompressionSupported(true)).requestHandler(router)
-        .listen(0, "127.0.0.1")).actualPort();
+  @ParameterizedTest
+  @CsvSource({"HTTP_1_1, false", "HTTP_2, false", "HTTP_2, true"})
+  void onlyAWholeBlobIsCompressedAndItsWeakTagServesInConditions(HttpVersion http, boolean multiplex, Vertx vertx)
+      throws IOException {
+    String blob = " /media/packed/a.txt";
+    String gzip = "Accept-Encoding: gzip";
     Buffer text = Buffer.buffer("text ".repeat(1_000));
-    ask(http, "PUT /media/packed/a.txt", text);
+    String strong = ask(http, "PUT" + blob, text).headers().get("ETag");
+    String weak = "W/" + strong;
+    assertStoredBytes(ask(http, "GET" + blob, null, gzip), strong, text); // this server does not compress
+    port = await(vertx.createHttpServer(new HttpServerOptions().setCompressionSupported(true)
+        .setHttp2MultiplexImplementation(multiplex)).requestHandler(router).listen(0, "127.0.0.1")).actualPort();
 
-    for (String method : List.of("GET", "HEAD")) {
-      Answer plain = ask(http, method + " /media/packed/a.txt", null);
-      Answer offered = ask(http, method + " /media/packed/a.txt", null, "Accept-Encoding: gzip");
+    Answer packed = ask(http, "GET" + blob, null, gzip);
 
-      assertThat(offered.headers().get("Content-Encoding")).isNull();
-      assertThat(offered.headers().get("ETag")).isEqualTo(plain.headers().get("ETag"));
-      assertThat(offered.body()).isEqualTo(plain.body());
+    assertThat(packed.headers().get("Content-Encoding")).isEqualTo("gzip");
+    assertThat(packed.headers().get("ETag")).isEqualTo(weak);
+    assertThat(new GZIPInputStream(new ByteArrayInputStream(packed.body().getBytes()))).hasContent(text.toString());
+    assertStoredBytes(ask(http, "GET" + blob, null), strong, text);
+    assertStoredBytes(ask(http, "GET" + blob, null, "Accept-Encoding: identity;q=1, *;q=0"), strong, text);
+    assertStoredBytes(ask(http, "HEAD" + blob, null, gzip), strong, Buffer.buffer());
+    assertStoredBytes(ask(http, "GET" + blob, null, gzip, "Range: bytes=0-3"), strong, Buffer.buffer("text"));
+    assertStoredBytes(ask(http, "GET" + blob, null, "Range: bytes=0-3", "If-Range: " + weak), strong, text);
+    for (String tag : List.of(weak, strong)) {
+      Answer cached = ask(http, "GET" + blob, null, gzip, "If-None-Match: " + tag);
+      assertThat(cached.status()).isEqualTo(304);
+      assertStoredBytes(cached, tag, Buffer.buffer());
     }
+    assertThat(ask(http, "GET" + blob, null, "If-Match: " + weak).status()).isEqualTo(200);
+    assertThat(ask(http, "PUT" + blob, text, "If-None-Match: " + weak).status()).isEqualTo(412);
+    assertThat(ask(http, "PUT" + blob, text, "If-Match: " + weak).status()).isEqualTo(204);
+    assertThat(ask(http, "DELETE" + blob, null, "If-Match: " + weak).status()).isEqualTo(412);
+    String next = ask(http, "GET" + blob, null, gzip).headers().get("ETag");
+    assertThat(ask(http, "DELETE" + blob, null, "If-Match: " + next).status()).isEqualTo(204);
+  }
+
+  private static void assertStoredBytes(Answer answer, String tag, Buffer body) {
+    assertThat(answer.headers().get("Content-Encoding")).isNull();
+    assertThat(answer.headers().get("ETag")).isEqualTo(tag);
+    assertThat(answer.body()).isEqualTo(body);
   }
 
   @BothVersions
