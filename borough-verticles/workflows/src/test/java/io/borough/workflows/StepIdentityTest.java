@@ -169,6 +169,44 @@ class StepIdentityTest {
     }
   }
 
+  /** Stores ten undos with the digest that some releases give an undo whose function adds to its argument. */
+  private void startWithUndosAsTheirFunctionsLeaveThem(String name) {
+    start(10, flow -> IntStream.range(0, 10)
+        .forEach(i -> pay(flow, "ann").undo(bank -> bank.owed(List.of(name, "sent"))).await()));
+    use(flow -> IntStream.range(0, 10).forEach(i -> pay(flow, "ann").undo(bank -> {
+      List<String> batch = new ArrayList<>(List.of(name));
+      bank.owed(batch);
+      batch.add("sent");
+    }).await()));
+  }
+
+  // The run has no space for the arguments of all these undos, so only their digests are stored.
+  @Test
+  void anUndoIsAlsoKnownByTheArgumentsThatItsFunctionHasChangedAfterTheCall() {
+    startWithUndosAsTheirFunctionsLeaveThem("x".repeat(60_000));
+
+    assertThat(cancel()).isEqualTo(CANCELLED);
+    assertThat(calls()).filteredOn(call -> call.startsWith("owed")).hasSize(10)
+        .noneMatch(call -> call.contains("sent"));
+  }
+
+  @Test
+  void anUndoWhoseFunctionChangesItsArgumentsIsTheSameTaskAfterARestore() {
+    startWithUndosAsTheirFunctionsLeaveThem("ann");
+    Map<String, Buffer> backup = new TreeMap<>(memory.entries);
+    memory.begun.clear();
+    assertThat(cancel()).isEqualTo(CANCELLED);
+    List<String> causes = memory.begun.stream().map(step -> step.row().cause).toList();
+
+    memory.entries.clear();
+    memory.entries.putAll(backup);
+    memory.begun.clear();
+
+    assertThat(cancel()).isEqualTo(CANCELLED);
+    assertThat(calls()).hasSize(10).containsOnly("owed[[ann]]");
+    assertThat(memory.begun).map(step -> step.row().cause).isEqualTo(causes);
+  }
+
   @Test
   void aLoopInAnyOtherOrderPaysEachOnceOrBlocksAndRefundsThoseThatItHasPaid() {
     for (String order : List.of("ann cat bob", "bob ann cat", "bob cat ann", "cat ann bob", "cat bob ann")) {
