@@ -181,6 +181,11 @@ public final class Reading {
     return (length >= rest.bytes() || former.ended && length > 0) && isMoreThanRest(rest.bytes(), rest.fileBytes());
   }
 
+  /** A file has one read open, until it has read a buffer that nobody takes. */
+  private boolean isIdle() {
+    return former.ended || file.getReadLength() < former.readLength && !hasNewRange(file, former);
+  }
+
   private boolean isMoreThanRest(long bytes, long fileBytes) {
     return bytes >= fileBytes || bytes > (former.ended ? 0 : Math.max(0, fileBytes - former.bytes));
   }
@@ -199,7 +204,7 @@ public final class Reading {
     if (former.isBeingRead()) {
       return Future.failedFuture(spent(name));
     }
-    return FileRest.measure(file, former.ended ? Future.succeededFuture() : former.released)
+    return FileRest.measure(file, former.ended ? Future.succeededFuture() : former.released, this::isIdle)
         .map(this::beginsAgain)
         .transform(movedBack -> {
           if (movedBack.failed() || !movedBack.result()) {

@@ -9,6 +9,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.AsyncFile;
 import io.vertx.core.file.OpenOptions;
 import io.vertx.junit5.VertxExtension;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,22 @@ class ReadingTest {
     });
 
     assertThat(failure(examined)).hasMessageContaining("was sent before");
+  }
+
+  /** A worker that reads ahead for the first call can be slower than those that read for the retry. */
+  @Test
+  void aLateReadOfTheFormerCallCostsAFileThatWasMovedBackNoByte(Vertx vertx) {
+    Future<Long> sent = onContext(() -> {
+      Reading first = Reading.of(file, "the stream", false);
+      read(first, 0, 1_000);
+      first.stopped();
+      file.setReadPos(0);
+      Future<Void> late = vertx.timer(150).onSuccess(now -> read(first, 0, 1_000));
+      return Future.all(late, Reading.of(file, "the stream", false).examine("the stream"))
+          .compose(both -> file.resume().collect(Collectors.summingLong(Buffer::length)));
+    });
+
+    assertThat(await(sent)).isEqualTo(BYTES);
   }
 
   /** An examination would take the file's handlers from the first call, which would then never end. */
