@@ -56,7 +56,7 @@ public final class BlobRoute {
     if (!response.headers().contains(HttpHeaders.CACHE_CONTROL)) {
       response.putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
     }
-    BlobDownload download = new BlobDownload(exchange.request(), ifMatchOf(exchange.request().headers()));
+    BlobDownload download = new BlobDownload(exchange.request(), ifMatchOf(exchange.request()));
     return download.open(partition, key).compose(body -> {
       if (exchange.isOpen()) {
         download.answer(type, isCompressed(exchange.request()));
@@ -75,14 +75,14 @@ public final class BlobRoute {
   }
 
   /** The weak tag of a compressed blob names its revision as exactly as the strong tag does. */
-  private static EntityTags ifMatchOf(MultiMap headers) {
-    EntityTags tags = EntityTags.parse("If-Match", headers.getAll(HttpHeaders.IF_MATCH));
-    return tags == null ? null : tags.strengthened();
+  private static EntityTags ifMatchOf(HttpServerRequest request) {
+    EntityTags tags = EntityTags.parse("If-Match", request.headers().getAll(HttpHeaders.IF_MATCH));
+    return tags != null && NettyChannels.compresses(request.connection()) ? tags.strengthened() : tags;
   }
 
   /** Stores a body, or deletes for null. The first read spares a vain upload, and protects a value that is no blob. */
   private static Future<Void> change(RouteExchange exchange, Partition partition, Buffer key, ReadStream<Buffer> body) {
-    LongPredicate condition = conditionOf(exchange.request().headers());
+    LongPredicate condition = conditionOf(exchange.request());
     return partition.blobInfo(key).<Long>compose(present -> {
       long revision = present == null ? 0 : present.revision();
       if (condition != null && !condition.test(revision)) {
@@ -99,8 +99,9 @@ public final class BlobRoute {
   }
 
   /** Returns the revisions that a change may replace, with 0 for an absent blob; null without a condition. */
-  private static LongPredicate conditionOf(MultiMap headers) {
-    EntityTags match = ifMatchOf(headers);
+  private static LongPredicate conditionOf(HttpServerRequest request) {
+    MultiMap headers = request.headers();
+    EntityTags match = ifMatchOf(request);
     EntityTags noneMatch = EntityTags.parse("If-None-Match", headers.getAll(HttpHeaders.IF_NONE_MATCH));
     if (match == null && headers.contains("If-Unmodified-Since")) {
       throw ErrorCode.INVALID_ARGUMENT.failure("If-Unmodified-Since: a blob has no date; use If-Match");
