@@ -48,7 +48,7 @@ final class PartitionAdmission implements CallScheduler.Waiter {
     if (ownNanos == 0 && inLine) {
       ownNanos = ahead * lineNanos; // each may have to pass the line
     }
-    return scheduler.refusalOfArrival(lineNanos + ownNanos, request.remainingNanos());
+    return scheduler.refusalOfArrival(lineNanos + ownNanos, request.arrivedNanos(), request.remainingNanos());
   }
 
   /** Returns why a request has waited too long to begin, or null. */
@@ -87,7 +87,7 @@ final class PartitionAdmission implements CallScheduler.Waiter {
     if (request.trigger() == null) {
       paceOf(request).begun(waitingLike(request), shared.ticker().nanos());
     }
-    return scheduler.begin(this, request.remainingNanos());
+    return scheduler.begin(this);
   }
 
   /** Refuses the requests that have waited too long first, so that they do not cost the partition its place. */

@@ -159,8 +159,8 @@ final class HandlerRunner {
     }
 
     void admit(boolean passesLine) {
-      BoroughException refusal =
-          scheduler.refusalOfArrival(passesLine ? 0 : scheduler.waitNanos(), request.remainingNanos());
+      BoroughException refusal = scheduler.refusalOfArrival(passesLine ? 0 : scheduler.waitNanos(),
+          request.beganNanos(), request.remainingNanos());
       if (refusal != null) {
         end(request, refusal);
       } else if (!passesLine && !scheduler.mayBegin(this)) {
@@ -199,7 +199,7 @@ final class HandlerRunner {
       if (refusal != null) {
         end(request, refusal);
       } else {
-        request.schedule(scheduler.begin(this, request.remainingNanos()));
+        request.schedule(scheduler.begin(this));
       }
       return refusal == null;
     }

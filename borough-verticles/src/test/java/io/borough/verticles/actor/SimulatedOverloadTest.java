@@ -15,12 +15,14 @@ import io.borough.verticles.kit.Waits;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,13 +105,31 @@ class SimulatedOverloadTest extends OverloadContract {
     assertThatNoneIsKeptOut("handled/%d", 3_000, 4_000, 4_000, 0);
   }
 
-  @Test
-  void longPollsBesideFarLongerOnesKeepNoQuickRequestOut() {
+  /** Polls that arrive slowly begin to end long before they fill the limit. */
+  @ParameterizedTest
+  @CsvSource({"3000, 5000, 15000, 0", "3000, 5000, 5000, 0", "1750, 5000, 15000, 20", "1750, 15000, 15000, 20"})
+  void longPollsThatArriveAtOnceOrSlowlyKeepNoQuickRequestOut(int polls, int leastMs, int mostMs, int everyMs) {
+    Callers pollers = new Callers(mostMs + 2_000);
+    for (int i = 0; i < polls; i++) {
+      String what = "poll " + (leastMs + i * 7_919 % (mostMs - leastMs + 1));
+      vertx().setTimer(1 + everyMs * i, due -> pollers.add("handled", what));
+    }
+    pass(1_000);
+    RequestOptions soon = new RequestOptions().setTimeoutMs(1_000);
+    OpenLoad quick = OpenLoad.run(vertx(), scenario, Duration.ofSeconds(40), 30,
+        number -> borough.request("handled", Payload.of("cheap"), soon));
+    assertThat(quick.refused() + quick.failed()).as("%s", quick).isZero();
+    assertThat(pollers.failures).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5000, 15000", "3000, 3000"})
+  void longPollsBesideFarLongerOnesKeepNoQuickRequestOut(int leastMs, int mostMs) {
     for (int i = 0; i < 100; i++) {
       borough.request("handled/long" + i, Payload.of("poll 100000"), new RequestOptions().setTimeoutMs(3_600_000));
     }
     pass(2_000);
-    assertThatNoneIsKeptOut("handled/%d", 3_000, 5_000, 15_000, 0);
+    assertThatNoneIsKeptOut("handled/%d", 3_000, leastMs, mostMs, 0);
   }
 
   private void assertThatNoneIsKeptOut(String partitions, int polls, int leastMs, int mostMs, int quickMs) {
@@ -134,20 +154,89 @@ class SimulatedOverloadTest extends OverloadContract {
   @ParameterizedTest
   @CsvSource({"0, 0", "1, 60000", "10, 3000", "100, 60000", "900, 30000"})
   void callsThatQueueForAPoolAreAnsweredAtItsCapacityBesideSlowOnes(int slowCalls, int slowMs) {
-    List<Future<Void>> connections = new ArrayList<>(Collections.nCopies(20, Future.succeededFuture()));
-    borough.requestHandler(request -> {
-      if (request.payload().<String>body().startsWith("poll ")) {
-        return work(request.payload().body());
-      }
-      connections.add(connections.remove(0).compose(free -> vertx().timer(50)));
-      return connections.get(19).mapEmpty();
-    });
+    new Pool(20, 50, 50);
     for (int i = 0; i < slowCalls; i++) {
       borough.request("handled", Payload.of("poll " + slowMs), new RequestOptions().setTimeoutMs(2L * slowMs));
     }
     OpenLoad load = OpenLoad.run(vertx(), scenario, loadTime(), 1_200, number -> send("handled", ""));
     assertThat(load.shareOfCapacity(50_000_000 / 20)).as("%s", load).isGreaterThan(0.9);
     assertThat(load.failed()).as("%s", load).isLessThan(load.refused() / 10);
+  }
+
+  /** All callers have the same timeout, and each answered poll is sent again. */
+  @ParameterizedTest
+  @CsvSource({"100, 4000, 50, 0", "500, 3000, 50, 0", "0, 0, 400, 2", "500, 1500, 200, 5"})
+  void callsThatQueueForAPoolAreAnsweredAtItsCapacityBesidePollsAndQuickCalls(int polls, int pollMs, int eachMs,
+      int quickEveryMs) {
+    new Pool(400 * eachMs / 1_000, eachMs / 2, eachMs * 3 / 2);
+    Callers pollers = new Callers(10_000);
+    for (int i = 0; i < polls; i++) {
+      vertx().setTimer(1 + i * pollMs / polls, due -> pollers.add("handled", "poll " + pollMs));
+    }
+    if (quickEveryMs > 0) {
+      vertx().setPeriodic(quickEveryMs, due -> borough.request("handled", Payload.of("poll 1"), pollers.options));
+    }
+    pass(1 + pollMs);
+    assertThatThePoolCopes(20, pollers.options);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {300, 1_000})
+  void aPoolThatStallsDuringAnOverloadKeepsItsLimit(int stallMs) {
+    Pool pool = new Pool(20, 25, 75);
+    vertx().setTimer(4_000, due -> pool.stall = vertx().timer(stallMs));
+    assertThatThePoolCopes(30, new RequestOptions().setTimeoutMs(20_000));
+  }
+
+  /** The first calls stay open as polls do. */
+  @Test
+  void aPoolOfSlowCallsKeepsItsLimit() {
+    new Pool(400, 1_000, 3_000);
+    RequestOptions options = new RequestOptions().setTimeoutMs(12_000);
+    OpenLoad load = OpenLoad.run(vertx(), scenario, Duration.ofSeconds(50), 333,
+        number -> borough.request("handled", Payload.of(""), options));
+    assertThat(load.shareOfCapacity(2_000_000_000 / 400)).as("%s", load).isGreaterThan(0.9);
+  }
+
+  private void assertThatThePoolCopes(int seconds, RequestOptions options) {
+    OpenLoad load = OpenLoad.run(vertx(), scenario, Duration.ofSeconds(seconds), 1_000,
+        number -> borough.request("handled", Payload.of(""), options));
+    assertThat(load.shareOfCapacity(1_000_000_000 / 400)).as("%s", load).isGreaterThan(0.9);
+    assertThat(load.failed()).as("%s", load).isLessThan(load.refused() / 10);
+  }
+
+  /** A handler whose calls queue for connections, unless they are polls. */
+  private final class Pool {
+    private final Queue<Promise<Void>> waiting = new ArrayDeque<>();
+    private Future<Void> stall = Future.succeededFuture();
+    private int free;
+    private long uses;
+
+    Pool(int size, int leastMs, int mostMs) {
+      free = size;
+      borough.requestHandler(request -> request.payload().<String>body().startsWith("poll ")
+          ? work(request.payload().body())
+          : acquire().compose(got -> vertx().timer(leastMs + uses++ * 7_919 % (mostMs - leastMs + 1)))
+              .compose(used -> stall).onSuccess(used -> release()).mapEmpty());
+    }
+
+    private Future<Void> acquire() {
+      if (free > 0) {
+        free--;
+        return Future.succeededFuture();
+      }
+      Promise<Void> turn = Promise.promise();
+      waiting.add(turn);
+      return turn.future();
+    }
+
+    private void release() {
+      if (waiting.isEmpty()) {
+        free++;
+      } else {
+        waiting.remove().complete();
+      }
+    }
   }
 
   private Callers poll(String partitions, int polls, int leastMs, int mostMs) {

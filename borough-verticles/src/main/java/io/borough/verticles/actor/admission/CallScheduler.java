@@ -73,9 +73,9 @@ public final class CallScheduler {
   }
 
   /** Returns why a request that has just arrived, and is expected to wait for a time, is refused; or null. */
-  public BoroughException refusalOfArrival(long waitNanos, long remainingNanos) {
+  public BoroughException refusalOfArrival(long waitNanos, long arrivedNanos, long remainingNanos) {
     return Lateness.refusesArrival(waitNanos, calls.nanos(), remainingNanos)
-        && isOverloaded(remainingNanos, Lateness.wouldExpire(waitNanos, remainingNanos))
+        && isOverloaded(arrivedNanos, remainingNanos, Lateness.wouldExpire(waitNanos, remainingNanos))
         ? Lateness.wouldWait(waitNanos, remainingNanos) : null;
   }
 
@@ -95,13 +95,14 @@ public final class CallScheduler {
     }
     long waitedNanos = ticker.nanos() - arrivedNanos;
     return Lateness.refusesBegin(neededNanos, waitedNanos, remainingNanos)
-        && isOverloaded(waitedNanos + remainingNanos, Lateness.isExpiring(waitedNanos, remainingNanos))
+        && isOverloaded(arrivedNanos, remainingNanos, Lateness.isExpiring(waitedNanos, remainingNanos))
         ? Lateness.hasWaited(waitedNanos, remainingNanos) : null;
   }
 
   /** Returns whether an overload lasts or begins for a request that is within the margins, and extends it. */
-  private boolean isOverloaded(long timeoutNanos, boolean begins) {
+  private boolean isOverloaded(long arrivedNanos, long remainingNanos, boolean begins) {
     long nowNanos = ticker.nanos();
+    long timeoutNanos = nowNanos - arrivedNanos + remainingNanos; // with its wait for a context that lags
     if (nowNanos - overloadEndNanos >= 0 || Lateness.isLonger(timeoutNanos, overloadTimeoutNanos)) {
       if (!begins) {
         return false;
@@ -132,17 +133,13 @@ public final class CallScheduler {
     }
   }
 
-  /**
-   * Begins a call, also one that {@link #mayBegin} has not allowed. The caller must {@link Call#end} it.
-   *
-   * @param remainingNanos until the call's deadline
-   */
-  public Call begin(Waiter waiter, long remainingNanos) {
+  /** Begins a call, also one that {@link #mayBegin} has not allowed. The caller must {@link Call#end} it. */
+  public Call begin(Waiter waiter) {
     long nowNanos = ticker.nanos();
     if (waiter == next && begunByNext++ == 0) {
       pace.begun(line.size(), nowNanos);
     }
-    Call call = new Call(budget.begin(remainingNanos), nowNanos);
+    Call call = new Call(budget.begin(), nowNanos);
     lookLater();
     return call;
   }
@@ -221,7 +218,7 @@ public final class CallScheduler {
 
   /** One call, from its beginning until it has its answer. */
   public final class Call {
-    private final long number;
+    private final ThreadBudget.Place place;
     private final long begunNanos;
     private long entry; // the number of its last entry into the application's code
     private long enteredNanos;
@@ -231,8 +228,8 @@ public final class CallScheduler {
     private boolean answered;
     private boolean ended;
 
-    private Call(long number, long begunNanos) {
-      this.number = number;
+    private Call(ThreadBudget.Place place, long begunNanos) {
+      this.place = place;
       this.begunNanos = begunNanos;
     }
 
@@ -251,7 +248,7 @@ public final class CallScheduler {
       if (answers && !prepared && !ended) {
         prepared = true;
         preparedNanos = enteredNanos;
-        budget.prepared(number);
+        budget.prepared(place);
         moveLater(); // on a virtual thread the code may wait, and others run meanwhile
       }
       entry = ++entries;
@@ -288,9 +285,9 @@ public final class CallScheduler {
         calls.add(nowNanos - begunNanos, nowNanos);
         preparedCalls.add(nowNanos - preparedNanos, nowNanos);
       } else {
-        budget.prepared(number);
+        budget.prepared(place);
       }
-      budget.end(number);
+      budget.end(place);
       moveLater();
     }
   }

@@ -12,20 +12,20 @@ class ThreadBudgetTest {
   private static final long MS = 1_000_000;
 
   private final ThreadBudget budget = new ThreadBudget(1_024);
-  private final Deque<Long> open = new ArrayDeque<>();
+  private final Deque<ThreadBudget.Place> open = new ArrayDeque<>();
 
   /** Begins calls while there is room, and returns their number. */
   private int fill() {
     int begun = 0;
     for (; budget.hasRoom(); begun++) {
-      open.add(budget.begin(5_000 * MS));
+      open.add(budget.begin());
     }
     return begun;
   }
 
   private void finish(int calls, long eachMs) {
     for (int i = 0; i < calls; i++) {
-      long call = open.remove();
+      ThreadBudget.Place call = open.remove();
       budget.prepared(call);
       budget.spent(eachMs * MS);
       budget.timed(eachMs * MS);
@@ -60,7 +60,7 @@ class ThreadBudgetTest {
 
   @Test
   void aVerySlowFirstCallIsSoonForgotten() {
-    open.add(budget.begin(5_000 * MS));
+    open.add(budget.begin());
     finish(1, 2_000);
     budget.nextRound();
     assertThat(fill()).isOne();
@@ -80,7 +80,7 @@ class ThreadBudgetTest {
     finish(1, 0);
     budget.look(100 * MS, 100 * MS);
     assertThat(fill()).isOne();
-    long former = open.element();
+    ThreadBudget.Place former = open.element();
     budget.watch(100 * MS);
     budget.look(200 * MS, 200 * MS);
     assertThat(fill()).isEqualTo(1_024);
@@ -90,29 +90,23 @@ class ThreadBudgetTest {
   }
 
   @Test
-  void aLongQueueCountsUntilItsOldestCallStaysAndAgainWhenNoCallIsOld() {
+  void aLongQueueKeepsCountingAlsoAfterItHasStoodBesideOtherProgress() {
     finish(fill(), 0);
     fill();
+    int begun = 0;
     for (int looks = 0; looks < 30; looks++) {
-      assertThat(roomAfterOneEnds()).isOne();
+      budget.watch(0);
+      finish(2, 0);
+      begun += fill();
+      budget.look(100 * MS, 100 * MS);
     }
-    long staying = open.remove();
-    for (int looks = 0; looks < 7; looks++) {
-      assertThat(roomAfterOneEnds()).isOne();
+    assertThat(begun).isEqualTo(2 * 30);
+    for (int looks = 0; looks < 20; looks++) {
+      budget.watch(0);
+      budget.prepared(open.remove());
+      budget.look(100 * MS, 100 * MS);
     }
-    assertThat(roomAfterOneEnds()).isEqualTo(1_024);
-    budget.end(staying);
-    assertThat(roomAfterOneEnds()).isEqualTo(1_024);
-    finish(open.size(), 0);
-    fill();
-    assertThat(roomAfterOneEnds()).isOne();
-  }
-
-  private int roomAfterOneEnds() {
-    budget.watch(0);
-    finish(1, 0);
-    budget.look(100 * MS, 100 * MS);
-    return fill();
+    assertThat(fill()).isZero();
   }
 
   @Test
