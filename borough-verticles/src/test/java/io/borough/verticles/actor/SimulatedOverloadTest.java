@@ -188,6 +188,18 @@ class SimulatedOverloadTest extends OverloadContract {
     assertThatThePoolCopes(30, new RequestOptions().setTimeoutMs(20_000));
   }
 
+  /** The pool works for 24 of the 30 seconds. Without its limit it would take every call, and refuse none. */
+  @Test
+  void aPoolHasItsLimitAgainAfterALongStall() {
+    Pool pool = new Pool(20, 25, 75);
+    vertx().setTimer(4_000, due -> pool.stall = vertx().timer(6_000));
+    RequestOptions options = new RequestOptions().setTimeoutMs(20_000);
+    OpenLoad load = OpenLoad.run(vertx(), scenario, Duration.ofSeconds(30), 1_000,
+        number -> borough.request("handled", Payload.of(""), options));
+    assertThat(load.shareOfCapacity(1_000_000_000 / 400)).as("%s", load).isGreaterThan(0.9 * 24 / 30);
+    assertThat(load.refused()).as("%s", load).isGreaterThan(load.failed());
+  }
+
   /** The first calls stay open as polls do. */
   @Test
   void aPoolOfSlowCallsKeepsItsLimit() {

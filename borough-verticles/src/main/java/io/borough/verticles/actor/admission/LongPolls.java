@@ -29,7 +29,7 @@ final class LongPolls<C> {
   /** A queue of 1,024 that takes so long leaves looks without progress, and so the limit does not hold it anyway. */
   private static final int VERY_OLD_LOOKS = 130;
   private static final int ROW = 8; // by how many the ended calls of a row outnumber the open ones among them
-  private static final long QUEUE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long QUEUE_NANOS = TimeUnit.MINUTES.toNanos(1); // outlasts a stall that calls can survive
 
   private final Consumer<C> found;
   private final Map<C, Long> watched = new LinkedHashMap<>(); // the open calls that are no polls, with their first look
