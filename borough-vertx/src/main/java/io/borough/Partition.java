@@ -309,13 +309,16 @@ public interface Partition {
   /**
    * Reads what {@link #putBlob} has stored. Changes that come later do not touch the stream.
    *
+   * <p>The stream reads a snapshot, which is lost with its node, or after a pause of {@code scanIdleMs}. The stream
+   * then continues on the shard's leader. It fails with the cause of the loss, such as {@code SCAN_EXPIRED}, if the
+   * blob has been replaced or deleted by then, or if five attempts in a row fail.
+   *
    * <p>A stream that nobody reads does not count against {@code maxOpenScans}. A node keeps the snapshots of eight
    * times that many unread streams; an older stream fails with {@code SCAN_EXPIRED} if its blob has changed.
    *
    * @param key the key
-   * @return the bytes, or null when the key is absent. The stream is paused until it has a handler, and fails with
-   *     {@code SCAN_EXPIRED} when it is paused for longer than {@code scanIdleMs}, or when the shard's leader changes.
-   *     Fails with {@code INVALID_ARGUMENT} when the key has a value that is no blob
+   * @return the bytes, or null when the key is absent. The stream is paused until it has a handler. Fails with {@code
+   *     INVALID_ARGUMENT} when the key has a value that is no blob
    */
   default Future<BlobStream> getBlob(Buffer key) {
     return Unimplemented.future(this, "getBlob");

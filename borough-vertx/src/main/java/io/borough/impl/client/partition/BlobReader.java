@@ -4,6 +4,8 @@ import io.borough.BlobStream;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.error.UnavailableException;
+import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.scan.PageSource;
 import io.borough.impl.client.scan.ScanPages;
@@ -23,13 +25,15 @@ import java.util.NavigableMap;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
  * Reads a range of a blob from the snapshot in which it has found the head.
  *
- * <p>The scan is on standby until its second page, so its node may drop it. The reader then opens another, and goes on
- * if that has the same head: the chunks of an id never change.
+ * <p>The snapshot is lost with its node or its replica, after a long pause, and when the node drops it from standby,
+ * where it is until the second page. The reader then opens another on the leader, and goes on if that has the same
+ * head: the chunks of an id never change. A revision would not do, since a restored cluster may give it out again.
  *
  * <p>The head lacks the size of the chunks. So a range begins at the chunk that the usual size suggests, which shows
  * the true size.
@@ -43,7 +47,10 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
   private static final int UNKNOWN = -1;
   private static final int PAGES_AHEAD = 3;
   private static final int FLUENT_PAGES = 4; // a reader that takes so many without waiting gets pages ahead
+  private static final int MAX_REOPENINGS = 5; // without progress; each waits for a leader as long as a read does
+  private static final Backoff REOPENING = new Backoff(250, 2_000);
 
+  private final Context context;
   private final Supplier<PageSource> scans;
   private final Semaphore pagesAhead;
   private final ScanEntry stored;
@@ -58,11 +65,14 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
   private int skipBytes; // of the next chunk
   private long missingBytes; // of the range, which no page has brought yet
   private boolean onStandby = true;
-  private boolean reading;
+  private boolean reading; // a page or the next reopening is awaited
+  private BoroughException lost; // why the snapshot is gone, until another one has given a page; otherwise null
+  private int reopenings; // since the last page
 
   private BlobReader(Context context, Supplier<PageSource> scans, Semaphore pagesAhead, PageSource pages,
       ScanEntry stored, long offset, long length) {
     super(context);
+    this.context = context;
     this.scans = scans;
     this.pagesAhead = pagesAhead;
     this.pages = pages;
@@ -125,7 +135,11 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
     if (reading || !ready.isEmpty() || !hadHandler()) {
       return;
     }
-    if (missingBytes > 0) {
+    if (lost != null) {
+      if (isWanted() || onStandby && reopenings == 0) { // a reader gets its first snapshot also while it is paused
+        reopen();
+      }
+    } else if (missingBytes > 0) {
       reading = true;
       nextPage().onComplete(page -> run(() -> take(page)));
     } else if (isWanted()) {
@@ -156,35 +170,64 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
   }
 
   private void take(AsyncResult<ScanPage> page) {
-    boolean dropped = onStandby && page.failed() && Failures.of(page.cause()).code() == ErrorCode.SCAN_EXPIRED;
-    onStandby = false;
     if (isDone()) {
       return;
     }
-    if (dropped) {
-      reopen(page.cause()).onComplete(again -> run(() -> take(again)));
-    } else if (page.succeeded() && takeChunks(page.result())) {
-      reading = false;
-      deliver();
+    if (page.failed()) {
+      pageFailed(Failures.of(page.cause()));
+    } else if (page.result() == null) {
+      fail(lost);
+    } else if (takeChunks(page.result())) {
+      onStandby = false;
+      lost = null;
+      reopenings = 0;
+      readOn();
     } else {
-      free();
-      emitFailure(page.failed() ? Failures.of(page.cause())
-          : ErrorCode.CORRUPT_DATA.failure("a blob lacks chunk " + nextChunk + " of " + head.chunks()));
+      fail(ErrorCode.CORRUPT_DATA.failure("a blob lacks chunk " + nextChunk + " of " + head.chunks()));
     }
   }
 
-  /** Returns the next page from a new snapshot, or the old snapshot's failure if the blob has changed. */
-  private Future<ScanPage> reopen(Throwable expired) {
-    pages.close();
+  private void pageFailed(BoroughException failure) {
+    free();
+    fluentPages = 0;
+    // The router passes over a leader that stops, so a reopening meets STOPPED on the reader's own node.
+    if (!(failure instanceof UnavailableException) || lost != null && failure.code() == ErrorCode.STOPPED) {
+      fail(failure);
+    } else if (lost == null) {
+      lost = failure;
+      readOn();
+    } else if (reopenings == MAX_REOPENINGS) {
+      fail(lost);
+    } else {
+      context.owner().timer(REOPENING.delayMs(reopenings - 1), TimeUnit.MILLISECONDS)
+          .onComplete(waited -> run(this::readOn), cancelled -> run(() -> fail(lost)));
+    }
+  }
+
+  /** Takes the next page from a new snapshot, or null in its place if the key has no longer this blob. */
+  private void reopen() {
+    reading = true;
+    reopenings++;
     try {
       pages = scans.get();
     } catch (BoroughException e) { // the node was stopped
-      return Future.failedFuture(e);
+      fail(e);
+      return;
     }
-    return pages.next(null).compose(first -> {
+    pages.next(null).compose(first -> {
       ScanEntry now = headIn(first, stored.key());
-      return now != null && now.value().equals(stored.value()) ? pages.next(nextKey()) : Future.failedFuture(expired);
-    });
+      return now != null && now.value().equals(stored.value()) ? pages.next(nextKey()) : Future.succeededFuture();
+    }).onComplete(page -> run(() -> take(page)));
+  }
+
+  private void readOn() {
+    reading = false;
+    deliver();
+  }
+
+  private void fail(BoroughException failure) {
+    free();
+    emitFailure(failure);
   }
 
   /** Takes what a page has of the range, and returns whether the page had the next chunk. */
