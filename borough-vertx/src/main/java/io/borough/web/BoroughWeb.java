@@ -1,8 +1,11 @@
 package io.borough.web;
 
 import io.borough.Borough;
+import io.borough.ChangeOptions;
 import io.borough.ExposedAddress;
 import io.borough.Principal;
+import io.borough.StateDeclaration;
+import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -10,6 +13,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.client.bus.BridgeTickets;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.http.BlobRoute;
+import io.borough.impl.http.ChangesRoute;
 import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.http.HandlerCall;
 import io.borough.impl.http.NameTemplate;
@@ -192,6 +196,92 @@ public final class BoroughWeb {
    */
   public static Handler<RoutingContext> blobHandler(Borough borough, String partition, String key) {
     BlobRoute route = new BlobRoute(borough, partition, key);
+    return routing -> exchangeOf(routing).serve(route::serve);
+  }
+
+  /**
+   * Returns a handler that sends a partition's changes to an {@code EventSource}, from now on, with keys and values as
+   * text. <b>Whoever reaches the route may read every entry of the partition</b>, so check the user before it.
+   *
+   * <pre>{@code
+   * router.get("/rooms/:room/changes").handler(BoroughWeb.changesHandler(borough, "room/:room"));
+   * }</pre>
+   *
+   * <p>The events are those of {@link FeedResponses}, without the ids of requests. The response continues when the
+   * partition's leader changes, and a client that reconnects continues after its {@code Last-Event-ID}. If that cursor
+   * is too old or invalid, the client gets the event {@code snapshot} and the present entries.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @return a handler for a GET route
+   */
+  public static Handler<RoutingContext> changesHandler(Borough borough, String partition) {
+    return changesHandler(borough, partition, new ChangeOptions());
+  }
+
+  /**
+   * Does what {@link #changesHandler(Borough, String)} does, for a range of keys, or beginning with a snapshot.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @param options of every feed, which always {@linkplain ChangeOptions#setStartOver starts over}; are copied
+   * @return a handler for a GET route
+   * @throws IllegalArgumentException when the options have a cursor
+   */
+  public static Handler<RoutingContext> changesHandler(Borough borough, String partition, ChangeOptions options) {
+    return changesHandler(ChangesRoute.ofText(borough, partition, options));
+  }
+
+  /**
+   * Does what {@link #changesHandler(Borough, String, ChangeOptions)} does, for the keys with a prefix.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @param keyPrefix in the same form, such as {@code "inbox/:user/"}
+   * @param options of every feed; are copied
+   * @return a handler for a GET route
+   * @throws IllegalArgumentException when the options have a cursor or a range, or a prefix with parameters does not
+   *     end with a slash: the prefix of user 1 would include the keys of user 12
+   */
+  public static Handler<RoutingContext> changesHandler(Borough borough, String partition, String keyPrefix,
+      ChangeOptions options) {
+    return changesHandler(ChangesRoute.ofPrefix(borough, partition, keyPrefix, options));
+  }
+
+  /**
+   * Does what {@link #changesHandler(Borough, String, ChangeOptions)} does, for a {@link io.borough.TypedPartition}.
+   * Keys and values are decoded, and sent as JSON like the rows of a table. Needs jackson-databind.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @param keys decodes the keys
+   * @param values decodes the values
+   * @param options of every feed; are copied
+   * @return a handler for a GET route
+   * @throws IllegalArgumentException when the options have a cursor
+   */
+  public static Handler<RoutingContext> changesHandler(Borough borough, String partition, Codec<?> keys,
+      Codec<?> values, ChangeOptions options) {
+    return changesHandler(ChangesRoute.ofTyped(borough, partition, keys, values, options));
+  }
+
+  /**
+   * Does what {@link #changesHandler(Borough, String, ChangeOptions)} does, for one value or table of an actor, and no
+   * other entry. Keys and values are decoded, and sent as JSON. Needs jackson-databind.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @param state the declaration that the partition's actor has
+   * @param options of every feed; are copied
+   * @return a handler for a GET route
+   * @throws IllegalArgumentException when the options have a cursor or a range
+   */
+  public static Handler<RoutingContext> changesHandler(Borough borough, String partition, StateDeclaration<?, ?> state,
+      ChangeOptions options) {
+    return changesHandler(ChangesRoute.ofDeclared(borough, partition, state, options));
+  }
+
+  private static Handler<RoutingContext> changesHandler(ChangesRoute route) {
     return routing -> exchangeOf(routing).serve(route::serve);
   }
 

@@ -140,13 +140,7 @@ public final class FeedResponses {
         response.clientLeft();
         return;
       }
-      long ticks = context.owner().setPeriodic(FeedResponse.TICK_MS, tick -> response.tick());
-      long deadline = context.owner().setTimer(FeedResponse.START_TIMEOUT_MS, timer -> response.checkStarted());
-      response.outcome().onComplete(ended -> {
-        context.owner().cancelTimer(ticks);
-        context.owner().cancelTimer(deadline);
-      });
-      response.begin(own, feed);
+      response.run(own, feed);
     });
     return response.outcome().onFailure(cause -> {
       if (Failures.of(cause).code() == ErrorCode.INTERNAL) {

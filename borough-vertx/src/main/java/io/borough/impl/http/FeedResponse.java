@@ -24,6 +24,7 @@ import io.vertx.core.http.HttpVersion;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Writes a change feed as the response to a request, as fast as the client reads.
@@ -55,6 +56,7 @@ public final class FeedResponse {
   private final FeedText text;
   private final Promise<Void> outcome;
   private ChangeStream feed; // null until it is open
+  private Supplier<ChangeStream> anew; // opens the feed that replaces one with an invalid cursor; null if none may
   private Buffer chunk = Buffer.buffer();
   private long unwrittenBytes;
   private boolean flushing;
@@ -84,6 +86,11 @@ public final class FeedResponse {
     default void release() {
       // nothing was reserved
     }
+
+    /** Returns whether a client with an invalid cursor gets a snapshot, and no failure. */
+    default boolean forgivesCursors() {
+      return false;
+    }
   }
 
   /** Creates a response, whose owner then calls {@link #begin}, {@link #tick} and {@link #clientLeft}. */
@@ -105,22 +112,54 @@ public final class FeedResponse {
    * @param opener may throw, which the client is told
    */
   public void begin(ChangeOptions options, Function<ChangeOptions, ChangeStream> opener) {
+    if (host.forgivesCursors()) {
+      anew = () -> opener.apply(new ChangeOptions(format.narrow(options)).setSnapshot(true));
+    }
+    open(() -> opener.apply(resumed(options)));
+  }
+
+  /** Calls {@link #begin}, and then {@link #tick} and {@link #checkStarted} by timers of its own. */
+  public void run(ChangeOptions options, Function<ChangeOptions, ChangeStream> opener) {
+    long ticks = context.owner().setPeriodic(TICK_MS, tick -> tick());
+    long deadline = context.owner().setTimer(START_TIMEOUT_MS, timer -> checkStarted());
+    outcome().onComplete(ended -> {
+      context.owner().cancelTimer(ticks);
+      context.owner().cancelTimer(deadline);
+    });
+    begin(options, opener);
+  }
+
+  private void open(Supplier<ChangeStream> opener) {
+    ChangeStream opened;
     try {
-      feed = Objects.requireNonNull(opener.apply(resumed(options)), "the function has returned no feed");
+      opened = Objects.requireNonNull(opener.get(), "the function has returned no feed");
     } catch (Throwable e) {
       fail(Failures.of(e));
       return;
     }
-    feed.pause();
-    feed.exceptionHandler(this::feedFailed);
-    feed.handler(this::write);
-    feed.started().onComplete(started -> CallerContext.run(context, () -> {
-      if (started.failed()) {
+    feed = opened;
+    opened.pause();
+    opened.exceptionHandler(cause -> {
+      if (feed == opened) {
+        feedFailed(cause);
+      }
+    });
+    opened.handler(this::write);
+    opened.started().onComplete(started -> CallerContext.run(context, () -> {
+      if (feed == opened && started.failed()) {
         fail(Failures.of(started.cause()));
-      } else if (!done) {
+      } else if (feed == opened && !done) {
         start();
       }
     }));
+  }
+
+  /** Replaces a feed that has failed, or could not be opened, by one that begins with a snapshot. */
+  private void startOver() {
+    Supplier<ChangeStream> once = anew;
+    anew = null;
+    lateFailure = null;
+    open(once);
   }
 
   /** Fails the response unless its feed has started. */
@@ -153,6 +192,10 @@ public final class FeedResponse {
   private void start() {
     if (response.ended() || response.closed()) {
       clientLeft();
+      return;
+    }
+    if (response.headWritten()) { // the feed has started over
+      proceed();
       return;
     }
     framing.putHead(response, chunk);
@@ -281,6 +324,8 @@ public final class FeedResponse {
       clientLeft();
     } else if (blocked || text.isWithinEvent()) {
       reset(failure);
+    } else if (anew != null && failure.code() == ErrorCode.INVALID_CURSOR) {
+      startOver();
     } else if (response.headWritten()) {
       text.appendFailure(chunk, failure, feed.cursor());
       end(failure);

@@ -30,6 +30,11 @@ public final class NameTemplate {
     }
   }
 
+  /** Returns whether no name begins with the name of other parameters, as {@code user/12} does with {@code user/1}. */
+  boolean isPrefixFree() {
+    return places.isEmpty() || template.endsWith("/");
+  }
+
   /** Returns the name, or throws {@code NAME_INVALID}. */
   String fill(Map<String, String> parameters) {
     StringBuilder name = new StringBuilder();

@@ -114,6 +114,11 @@ public final class RouteExchange {
     return parameters;
   }
 
+  /** Returns a future that succeeds when the response has ended, or the client has left. */
+  Future<Void> whenOver() {
+    return ended.future();
+  }
+
   boolean isOpen() {
     return !ended.future().isComplete();
   }

@@ -1,6 +1,8 @@
 package io.borough.examples.media;
 
 import io.borough.Borough;
+import io.borough.ChangeOptions;
+import io.borough.codec.Codec;
 import io.borough.info.PartitionInfo;
 import io.borough.options.RequestOptions;
 import io.borough.web.BoroughWeb;
@@ -24,6 +26,10 @@ public final class MediaRoutes extends VerticleBase {
     router.post("/logs/:camera").handler(BoroughWeb.streamHandler(borough, "log/:camera"));
     router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
     router.route().failureHandler(BoroughWeb.failureHandler());
+    // end
+    // snippet: media-example-changes
+    router.get("/logs/:camera/changes").handler(BoroughWeb.changesHandler(borough, "log/:camera",
+        Codec.int64(), Codec.of(Line.class), new ChangeOptions().setSnapshot(true)));
     // end
     router.get("/logs/:camera")
         .handler(BoroughWeb.streamHandler(borough, "log/:camera", new RequestOptions().addHeader("action", "read")));

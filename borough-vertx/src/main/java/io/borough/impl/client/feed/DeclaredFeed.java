@@ -32,9 +32,8 @@ public final class DeclaredFeed<K, V> {
   private final int prefixBytes;
   private final KeyRange range;
 
-  private DeclaredFeed(DeclaredState state, Codec<K> keys, Codec<V> values) {
-    Buffer key = state.storedKey();
-    this.description = state.toString();
+  private DeclaredFeed(String description, Buffer key, Codec<K> keys, Codec<V> values) {
+    this.description = description;
     this.keys = keys;
     this.values = values;
     this.prefixBytes = key.length();
@@ -43,7 +42,13 @@ public final class DeclaredFeed<K, V> {
 
   /** Returns the feed of what an actor has declared. */
   public static DeclaredFeed<?, ?> of(DeclaredState state) {
-    return new DeclaredFeed<>(state, state.keys(), state.values());
+    return new DeclaredFeed<>(state.toString(), state.storedKey(), state.keys(), state.values());
+  }
+
+  /** Returns the feed of a typed partition, which is one table without a prefix. */
+  public static <K, V> DeclaredFeed<K, V> of(Codec<K> keys, Codec<V> values) {
+    return new DeclaredFeed<>("an entry", Buffer.buffer(), Objects.requireNonNull(keys, "keys"),
+        Objects.requireNonNull(values, "values"));
   }
 
   /** Returns the feed of an application's constant. */
@@ -96,7 +101,7 @@ public final class DeclaredFeed<K, V> {
 
   /** Returns a stored key or a clear's bound without the table's prefix; null for the end of the table. */
   public Buffer withinTable(Buffer key) {
-    return range.contains(key) ? key.getBuffer(prefixBytes, key.length()) : null;
+    return key != null && range.contains(key) ? key.getBuffer(prefixBytes, key.length()) : null;
   }
 
   /** Returns the codec of a table's keys; null for a value. */
