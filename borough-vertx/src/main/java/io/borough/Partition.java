@@ -311,7 +311,7 @@ public interface Partition {
    *
    * <p>The stream reads a snapshot, which is lost with its node, or after a pause of {@code scanIdleMs}. The stream
    * then continues on the shard's leader. It fails with the cause of the loss, such as {@code SCAN_EXPIRED}, if the
-   * blob has been replaced or deleted by then, or if five attempts in a row fail.
+   * blob has been replaced or deleted by then, or if no leader continues it within the deadline of a read.
    *
    * <p>A stream that nobody reads does not count against {@code maxOpenScans}. A node keeps the snapshots of eight
    * times that many unread streams; an older stream fails with {@code SCAN_EXPIRED} if its blob has changed.

@@ -3,10 +3,13 @@ package io.borough.verticles.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.BlobStream;
+import io.borough.ItemStream;
 import io.borough.Partition;
+import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.topology.RingSplit;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.Scenario;
@@ -28,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NodeTest
 class SimulatedDownloadsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration DEADLINE = Duration.ofMillis(BoroughOptions.DEFAULT_REQUEST_TIMEOUT_MS);
   private static final Duration IDLE = Duration.ofSeconds(20);
   private static final String NAME = "films";
   private static final Buffer KEY = Buffer.buffer("film");
@@ -52,7 +56,7 @@ class SimulatedDownloadsTest {
   /** Small chunks make many pages of a small blob. */
   private void begin(long offset, long length) {
     cluster = scenario.cluster().options(options -> options.setShards(1).setMaxValueBytes(8_000).getStorage()
-        .setScanIdleMs(IDLE.toMillis())).start(3);
+        .setScanIdleMs(IDLE.toMillis()).setMaxOpenScans(1)).start(3);
     client = cluster.addClient();
     partition = scenario.borough(client).partition(NAME);
     scenario.await(partition.putBlob(KEY, new ListStream<>(List.of(FILM), null)));
@@ -141,11 +145,41 @@ class SimulatedDownloadsTest {
   }
 
   @Test
-  void aDownloadGivesUpWithoutAMajority() {
+  void aDownloadIsNotContinuedAfterAnErasure() {
     begin(0, Long.MAX_VALUE);
-    cluster.running().forEach(SimulatedNode::crash);
+    scenario.borough(client).admin().erase(NAME); // its purge waits for the snapshot
+    cluster.runUntil("the blob is gone", () -> scenario.await(partition.get(KEY)) == null);
+    suffer(Fault.KILL);
 
     assertThat(readRest()).isEqualTo(ErrorCode.SCAN_EXPIRED);
+    assertThat(received.length()).isLessThan(BYTES / 4);
+  }
+
+  @Test
+  void aDownloadWithoutAMajorityFailsAfterOneDeadline() {
+    begin(0, Long.MAX_VALUE);
+    cluster.running().forEach(SimulatedNode::crash);
+    blob.resume();
+
+    cluster.runFor(DEADLINE.minusSeconds(1));
+    assertThat(outcome.future().isComplete()).as("has given up early").isFalse();
+    cluster.runFor(Duration.ofSeconds(2));
+    assertThat(outcome.future().result()).isEqualTo(ErrorCode.SCAN_EXPIRED);
+  }
+
+  @Test
+  void aDownloadThatIsClosedWhileItSeeksALeaderLeavesNoScanOpen() {
+    begin(0, Long.MAX_VALUE);
+    suffer(Fault.KILL);
+    blob.resume();
+    cluster.runFor(Duration.ofMillis(100));
+    int before = received.length();
+    scenario.await(ItemStream.of(blob).close());
+    cluster.runFor(DEADLINE);
+
+    assertThat(received.length()).isEqualTo(before).isLessThan(BYTES);
+    assertThat(outcome.future().isComplete()).isFalse();
+    assertThat(scenario.await(partition.list(new ScanOptions().setLimit(1)))).as("the only scan is free").hasSize(1);
   }
 
   /** A reader that tried while it is paused would have used up its attempts. */

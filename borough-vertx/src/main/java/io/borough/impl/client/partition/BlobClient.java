@@ -141,8 +141,8 @@ final class BlobClient {
     ScanOptions all = new ScanOptions().setRange(KeyRange.all().gte(key).lt(key.copy().appendByte((byte) 1)))
         .setPageSize((int) Math.min(PAGE_CHUNKS, length / CHUNK_BYTES + 2));
     int firstEntries = offset < CHUNK_BYTES && length > 0 ? 2 : 1; // a small blob comes with its head
-    return BlobReader.open(context, () -> calls.pages(all, true).onStandby(firstEntries), calls.pagesAhead(), key,
-        offset, length);
+    return BlobReader.open(context, () -> calls.pages(all, true).onStandby(firstEntries),
+        () -> calls.deadlineAfter(calls.timeoutMs()), calls.pagesAhead(), key, offset, length);
   }
 
   /** Stores a stream, with a time to live unless that is null. */

@@ -7,6 +7,7 @@ import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.client.scan.PageSource;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.flow.PullStream;
@@ -47,11 +48,11 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
   private static final int UNKNOWN = -1;
   private static final int PAGES_AHEAD = 3;
   private static final int FLUENT_PAGES = 4; // a reader that takes so many without waiting gets pages ahead
-  private static final int MAX_REOPENINGS = 5; // without progress; each waits for a leader as long as a read does
-  private static final Backoff REOPENING = new Backoff(250, 2_000);
+  private static final Backoff REOPENING = new Backoff(50, 1_000);
 
   private final Context context;
   private final Supplier<PageSource> scans;
+  private final Supplier<Deadline> deadlines;
   private final Semaphore pagesAhead;
   private final ScanEntry stored;
   private final BlobHead head;
@@ -68,12 +69,14 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
   private boolean reading; // a page or the next reopening is awaited
   private BoroughException lost; // why the snapshot is gone, until another one has given a page; otherwise null
   private int reopenings; // since the last page
+  private Deadline giveUp; // begins with the first reopening that the reader waits for; otherwise null
 
-  private BlobReader(Context context, Supplier<PageSource> scans, Semaphore pagesAhead, PageSource pages,
-      ScanEntry stored, long offset, long length) {
+  private BlobReader(Context context, Supplier<PageSource> scans, Supplier<Deadline> deadlines, Semaphore pagesAhead,
+      PageSource pages, ScanEntry stored, long offset, long length) {
     super(context);
     this.context = context;
     this.scans = scans;
+    this.deadlines = deadlines;
     this.pagesAhead = pagesAhead;
     this.pages = pages;
     this.stored = stored;
@@ -89,11 +92,12 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
    *
    * @param context the caller's, on which handlers run
    * @param scans returns a new held scan of the key and its chunks
+   * @param deadlines returns the deadline of a read that begins now
    * @param pagesAhead has a permit for each page that the node may be fetching ahead
    * @return null when the key is absent
    */
-  static Future<BlobStream> open(Context context, Supplier<PageSource> scans, Semaphore pagesAhead, Buffer key,
-      long offset, long length) {
+  static Future<BlobStream> open(Context context, Supplier<PageSource> scans, Supplier<Deadline> deadlines,
+      Semaphore pagesAhead, Buffer key, long offset, long length) {
     Promise<BlobStream> opened = CallerContext.promise(context);
     PageSource pages = scans.get();
     pages.next(null)
@@ -103,7 +107,7 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
             pages.close();
             return null;
           }
-          BlobReader reader = new BlobReader(context, scans, pagesAhead, pages, stored, offset, length);
+          BlobReader reader = new BlobReader(context, scans, deadlines, pagesAhead, pages, stored, offset, length);
           reader.takeChunks(first);
           return reader;
         })
@@ -181,6 +185,7 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
       onStandby = false;
       lost = null;
       reopenings = 0;
+      giveUp = null;
       readOn();
     } else {
       fail(ErrorCode.CORRUPT_DATA.failure("a blob lacks chunk " + nextChunk + " of " + head.chunks()));
@@ -196,10 +201,20 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
     } else if (lost == null) {
       lost = failure;
       readOn();
-    } else if (reopenings == MAX_REOPENINGS) {
+    } else if (!isWanted()) { // a pause does not count against the deadline
+      giveUp = null;
+      readOn();
+    } else {
+      reopenLater();
+    }
+  }
+
+  private void reopenLater() {
+    long waitMs = REOPENING.delayMs(reopenings - 1);
+    if (giveUp != null && giveUp.remainingMs() <= waitMs) {
       fail(lost);
     } else {
-      context.owner().timer(REOPENING.delayMs(reopenings - 1), TimeUnit.MILLISECONDS)
+      context.owner().timer(waitMs, TimeUnit.MILLISECONDS)
           .onComplete(waited -> run(this::readOn), cancelled -> run(() -> fail(lost)));
     }
   }
@@ -209,6 +224,9 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
     reading = true;
     reopenings++;
     try {
+      if (giveUp == null && isWanted()) {
+        giveUp = deadlines.get();
+      }
       pages = scans.get();
     } catch (BoroughException e) { // the node was stopped
       fail(e);

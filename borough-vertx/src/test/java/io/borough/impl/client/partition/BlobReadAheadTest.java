@@ -3,6 +3,8 @@ package io.borough.impl.client.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.BlobStream;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.scan.PageSource;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
@@ -73,7 +75,8 @@ class BlobReadAheadTest {
   }
 
   private BlobStream read(Vertx vertx, Semaphore permits) {
-    BlobStream blob = BlobReader.open(vertx.getOrCreateContext(), Pages::new, permits, KEY, 0, Long.MAX_VALUE).result();
+    BlobStream blob = BlobReader.open(vertx.getOrCreateContext(), Pages::new, () -> Deadline.after(Ticker.SYSTEM, 0),
+        permits, KEY, 0, Long.MAX_VALUE).result();
     blob.handler(chunk -> read.add(chunk.getInt(0)));
     return blob;
   }

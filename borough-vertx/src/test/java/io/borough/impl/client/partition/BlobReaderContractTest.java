@@ -1,6 +1,8 @@
 package io.borough.impl.client.partition;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.scan.PageSource;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
@@ -50,7 +52,7 @@ class BlobReaderContractTest extends FailingPullStreamContract<Buffer> {
         // there is no snapshot
       }
     };
-    return BlobReader.open(vertx.getOrCreateContext(), () -> pages, new Semaphore(3), key, 0, Long.MAX_VALUE)
-        .result();
+    return BlobReader.open(vertx.getOrCreateContext(), () -> pages, () -> Deadline.after(Ticker.SYSTEM, 0),
+        new Semaphore(3), key, 0, Long.MAX_VALUE).result();
   }
 }
