@@ -10,15 +10,18 @@ import io.borough.ChangeCursor;
 import io.borough.ChangeOptions;
 import io.borough.KeyRange;
 import io.borough.Partition;
+import io.borough.Payload;
 import io.borough.TableDeclaration;
 import io.borough.codec.Codec;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Configure;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.gateway.RawHttp;
 import io.borough.web.BoroughWeb;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -197,6 +200,21 @@ class ChangesRouteTest {
       await(room.clear(KeyRange.all().gte(Buffer.buffer("in/0/secret")).lt(Buffer.buffer("in/1/b"))));
       await(room.clear(KeyRange.all().gte(Buffer.buffer("in/1/b")).lt(Buffer.buffer("secret"))));
       expect(events, "put in/1/b v", "clear in/1/ in/1/b", "clear in/1/b in/10");
+    }
+  }
+
+  @Test
+  void aWriteOfATurnHasNoRequestId() throws IOException {
+    borough.turns("room/f", turn -> {
+      turn.as(Codec.string(), Codec.string()).put("k", "v");
+      return Future.succeededFuture(Payload.of(null));
+    });
+
+    try (BufferedReader events = follow(port, "/all/f", null)) {
+      await(borough.request("room/f", Payload.of(null), new RequestOptions().setRequestId("private")));
+      Event write = next(events);
+      assertThat(write.text()).isEqualTo("put k v");
+      assertThat(write.data().encode()).doesNotContain("requestId", "private");
     }
   }
 

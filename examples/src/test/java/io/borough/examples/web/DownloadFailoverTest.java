@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A partition's leader stops while another node sends its blob and its changes over HTTP. */
+/** A partition's leader dies while another node sends its blob and its changes over HTTP. */
 @NodeTest
 @BoroughTest(nodes = 3, callSeconds = 60)
 @ExtendWith(VertxExtension.class)
@@ -56,7 +56,7 @@ class DownloadFailoverTest {
       ofRoute.skipNBytes(FIRST_BYTES);
       ofGateway.skipNBytes(FIRST_BYTES);
       await(other.borough().partition("films").put(Buffer.buffer("before"), Buffer.buffer("1")));
-      leader.stop();
+      leader.crash();
       await(other.borough().partition("films").put(Buffer.buffer("after"), Buffer.buffer("2")));
 
       for (InputStream download : List.of(ofRoute, ofGateway)) {
