@@ -310,6 +310,19 @@ tests:
           - {value: 1, labels: '{alertname="BoroughRunsBlocked", job="borough", severity="warning"}'}
       - {expr: *firing, eval_time: 15m}
 
+  - name: a node loses one send, long after earlier ones
+    interval: 1m
+    input_series:
+      - {series: 'borough_bus_sends_failed_total{job="borough", instance="a"}', values: 7x9 8x19}
+      - {series: 'borough_attention{job="borough", instance="a", kind="LOST_SENDS", severity="warning"}', values: 1x29}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m}
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {value: 1, labels: '{alertname="BoroughSendsLost", job="borough", instance="a", severity="warning"}'}
+      - {expr: *firing, eval_time: 21m}
+
   - name: a node's view lags
     interval: 1m
     input_series:

@@ -32,7 +32,7 @@ groups:
       - alert: BoroughNeedsAttention
         expr: >-
           max by (job, kind, severity) (borough_attention{kind!~"COPIES|REPLICA|DEAD_LETTER|STUCK_MESSAGE|STUCK_VIEW",
-          kind!~"CLOCK|OVERLOAD|LATE_TIMER|BACKLOG|LAGGING_VIEW|BUSY_THREAD|BLOCKED_RUN"}) > 0
+          kind!~"CLOCK|OVERLOAD|LATE_TIMER|BACKLOG|LAGGING_VIEW|BUSY_THREAD|BLOCKED_RUN|LOST_SENDS"}) > 0
         for: 1m
         annotations:
           summary: "{{ $labels.job }} needs attention: {{ $labels.kind }}."
@@ -172,6 +172,16 @@ groups:
           description: >-
             The console's page Runs and "borough steps" say why. Repair the cause, and retry the runs; see "A blocked
             workflow" in the manual.
+
+      # A lost send is not repeated, so a single one fires the alert at once.
+      - alert: BoroughSendsLost
+        expr: increase(borough_bus_sends_failed_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has lost sends from the event bus."
+          description: >-
+            "borough status" names the addresses, and the node's log the causes. Repair the cause, and send again what
+            is missing; see "Lost sends" in the manual.
 
       - alert: BoroughDeadLetters
         expr: sum by (job) (borough_messages_dead) > 0

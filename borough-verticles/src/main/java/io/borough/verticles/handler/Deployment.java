@@ -5,6 +5,7 @@ import io.borough.ActorCalls.DeclaredState;
 import io.borough.ActorCalls.ServedMethod;
 import io.borough.PartitionActor;
 import io.borough.impl.schema.ActorSchema;
+import io.borough.impl.service.DescribedActors;
 import io.borough.impl.service.ServiceSupplier;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.actor.TurnRunner;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The application's code that has a pattern of partitions on this node. Thread: any. */
 public sealed interface Deployment {
@@ -40,6 +42,8 @@ public sealed interface Deployment {
    * and when one has stopped, a partition could get two actors.
    */
   final class Actors implements Deployment {
+    private static final String WORKFLOW = "io.borough.workflows.Workflow"; // its module builds on this one
+
     private final String pattern;
     private final Supplier<? extends PartitionActor> actor;
     private final int instances;
@@ -47,6 +51,7 @@ public sealed interface Deployment {
     private volatile List<String> declarations;
     private volatile List<DeclaredState> state;
     private volatile List<ServedMethod> methods = List.of(); // of the first actor
+    private volatile Class<?> actorClass; // of the first actor; null before there was one
     private volatile int version; // 0 until a runner has started
     private volatile Context context;
     private volatile boolean held;
@@ -86,6 +91,17 @@ public sealed interface Deployment {
     public void learnState(PartitionActor sample) {
       state = ActorCalls.stateOf(sample);
       methods = ActorCalls.methodsOf(sample);
+      actorClass = sample.getClass();
+    }
+
+    /** Returns whether the actors are workflows, as far as the supplier or {@link #learnState} has told it. */
+    boolean areWorkflows() {
+      return isWorkflow(actorClass) || actor instanceof DescribedActors described && isWorkflow(described.service());
+    }
+
+    private static boolean isWorkflow(Class<?> type) {
+      return type != null && (type.getName().equals(WORKFLOW) || isWorkflow(type.getSuperclass())
+          || Stream.of(type.getInterfaces()).anyMatch(Actors::isWorkflow));
     }
 
     /** Returns the methods of the actors' service, as far as the supplier or {@link #learnState} has told them. */

@@ -16,6 +16,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.service.ServiceDescription;
 import io.borough.impl.message.MembershipMessages.PatternVersion;
+import io.borough.impl.message.StatusMessages.HandlerFigures;
 import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.schema.OldForms;
 import io.borough.impl.service.DescribedActors;
@@ -272,6 +273,18 @@ public final class DeploymentRegistry {
   /** Returns the number of open requests of the handlers that have a pattern. */
   int openHandlerRequests() {
     return deployments.values().stream().mapToInt(each -> each instanceof Handlers own ? own.pool().open() : 0).sum();
+  }
+
+  /** Returns the figures of the handlers that have a pattern, in the order of the patterns. */
+  public Stream<HandlerFigures> handlerFigures() {
+    return deployments.values().stream()
+        .flatMap(each -> each instanceof Handlers own ? own.pool().figures(own.pattern()) : Stream.empty());
+  }
+
+  /** Returns the sorted patterns whose actors are workflows. */
+  public Stream<String> workflowPatterns() {
+    return deployments.values().stream().filter(each -> each instanceof Actors actors && actors.areWorkflows())
+        .map(Deployment::pattern);
   }
 
   /** Returns what all actors have done. */

@@ -30,6 +30,7 @@ final class HandlerFailureLog implements MetricSource {
       return; // the handler's reply, not a failure
     }
     failures.increment();
+    request.instance().countFailure();
     long omitted = failureLines.tryAcquire();
     if (omitted == LogLimiter.NO_LINE) {
       return;

@@ -5,19 +5,26 @@ import io.borough.Request;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.message.StatusMessages.HandlerFigures;
 import io.borough.verticles.actor.admission.CallScheduler;
 import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.actor.reply.ReplyForecast;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Handlers that share requests: those of one pattern, or a node's handlers without a pattern. Thread: any. */
 public final class HandlerPool {
+  /** Begins the name of the handler function's instance. */
+  static final String FUNCTION = "requestHandler ";
   /** A handler's reserve is this part of its limit. */
   private static final int RESERVE_SHARE = 64;
 
@@ -88,6 +95,29 @@ public final class HandlerPool {
     return instances.stream().map(each -> each.context).toList();
   }
 
+  /**
+   * Returns the figures of this pool's handlers, one item for each class.
+   *
+   * @param pattern empty for the handlers without one
+   */
+  public Stream<HandlerFigures> figures(String pattern) {
+    Function<Request, Future<Payload>> present = function;
+    Map<String, HandlerFigures> byClass = new TreeMap<>();
+    for (Instance each : instances) {
+      boolean isFunction = each.name.startsWith(FUNCTION);
+      if (!isFunction || each.handler == present) { // only the next request makes or replaces the function's instance
+        String className = isFunction ? "" : each.name;
+        byClass.merge(className,
+            new HandlerFigures(pattern, className, 1, each.open(), each.requests.sum(), each.failures.sum()),
+            HandlerFigures::plus);
+      }
+    }
+    if (present != null) {
+      byClass.putIfAbsent("", new HandlerFigures(pattern, "", 1, 0, 0, 0));
+    }
+    return byClass.values().stream();
+  }
+
   /** Returns the forecast for the replies of this pool's handlers. */
   ReplyForecast replies() {
     return replies;
@@ -137,6 +167,8 @@ public final class HandlerPool {
     private final BooleanSupplier takesRequests;
     private final RequestLimit.Count open;
     private final AtomicInteger waiting = new AtomicInteger(); // those of the open requests that were not begun
+    private final LongAdder requests = new LongAdder();
+    private final LongAdder failures = new LongAdder();
     private int posted; // calls that have begun and wait for their task; belongs to the handler's context
 
     private Instance(String name, Context context, Function<Request, Future<Payload>> handler, RequestLimit limit,
@@ -198,6 +230,7 @@ public final class HandlerPool {
     private void acquire() {
       waiting.incrementAndGet();
       open.take();
+      requests.increment();
     }
 
     /** Records that a request does not wait for the handler's context any more. */
@@ -207,6 +240,10 @@ public final class HandlerPool {
 
     int open() {
       return open.get();
+    }
+
+    void countFailure() {
+      failures.increment();
     }
 
     void release() {

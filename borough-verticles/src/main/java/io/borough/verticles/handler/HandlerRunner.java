@@ -139,7 +139,7 @@ final class HandlerRunner {
     functionInstance = null;
     if (next != null) {
       functionInstance = handlers.newInstance(
-          "requestHandler " + next.getClass().getName(), functionContext.get(), next, limit, () -> true);
+          HandlerPool.FUNCTION + next.getClass().getName(), functionContext.get(), next, limit, () -> true);
       handlers.add(functionInstance);
     }
   }

@@ -333,7 +333,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
               data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
           GatewayOperations operations = operationsOf(data, gauges);
-          NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application.registry().metrics(),
+          NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application, client.exposed(),
               operations.httpLoad(), splits, options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(),
               client.views(), client.routes()::featureLevel, threads);
           return options.getHttpPort() < 0

@@ -3,7 +3,10 @@ package io.borough.verticles.node;
 import io.borough.Invocation.Kind;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.bus.ExposedAddresses;
+import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.ApplicationFigures;
 import io.borough.impl.message.StatusMessages.CallFigures;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
@@ -20,6 +23,7 @@ import io.borough.impl.view.Views;
 import io.borough.verticles.actor.TurnMetrics;
 import io.borough.verticles.metrics.HttpLoad;
 import io.borough.verticles.shard.ShardService;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +43,10 @@ final class NodeFigures implements Supplier<StatusReply> {
   private final NodeCertificates certificates;
   private final OverloadRefusals overloads;
   private final ShardService raft;
+  private final NodeBootstrap.Application application;
   private final TurnMetrics turns;
+  private final NodeBus bus;
+  private final ExposedAddresses exposed;
   private final HttpLoad http;
   private final SplitMetrics splits;
   private final long minFreeBytes;
@@ -50,13 +57,17 @@ final class NodeFigures implements Supplier<StatusReply> {
   private final BusyThreads threads;
   private final long startNanos;
 
-  NodeFigures(NodeGauges gauges, ShardService raft, TurnMetrics turns, HttpLoad http, SplitMetrics splits,
-      long minFreeBytes, Ticker ticker, NodeClock clock, Views views, FeatureLevel features, BusyThreads threads) {
+  NodeFigures(NodeGauges gauges, ShardService raft, NodeBootstrap.Application application, ExposedAddresses exposed,
+      HttpLoad http, SplitMetrics splits, long minFreeBytes, Ticker ticker, NodeClock clock, Views views,
+      FeatureLevel features, BusyThreads threads) {
     gauges.registerMetrics((name, description, value) -> metrics.put(name, value));
     this.certificates = gauges.certificates();
     this.overloads = gauges.overloads();
     this.raft = raft;
-    this.turns = turns;
+    this.application = application;
+    this.turns = application.registry().metrics();
+    this.bus = gauges.bus();
+    this.exposed = exposed;
     this.http = http;
     this.splits = splits;
     this.minFreeBytes = minFreeBytes;
@@ -95,7 +106,16 @@ final class NodeFigures implements Supplier<StatusReply> {
         splits.figures(), new CallFigures(turns.methods().figures().stream().map(each -> each.atLevel(level)).toList(),
             turns.lastFailures().all()),
         new LagFigures(raft.lateWork(), views.lagging().stream().limit(Affected.MAX_NAMED).toList(),
-            overloads.lasting(), raft.clockAheadMs(), threads.limiting()));
+            overloads.lasting(), raft.clockAheadMs(), threads.limiting()),
+        applicationFigures());
+  }
+
+  private ApplicationFigures applicationFigures() {
+    return new ApplicationFigures(
+        Stream.concat(application.handlers().figures(""), application.registry().handlerFigures())
+            .sorted(Comparator.comparingInt(each -> -each.openRequests())).limit(ApplicationFigures.MAX_NAMED).toList(),
+        metric("streams.sending"), metric("streams.receiving"), exposed.figures(), bus.failedSends(),
+        bus.recentLosses(), application.registry().workflowPatterns().limit(ApplicationFigures.MAX_NAMED).toList());
   }
 
   private long metric(String name) {

@@ -2,6 +2,7 @@ package io.borough.verticles.status;
 
 import io.borough.impl.client.request.TaskSettings.Setting;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.ApplicationFigures;
 import io.borough.impl.message.StatusMessages.BusyThread;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
@@ -10,6 +11,7 @@ import io.borough.impl.message.StatusMessages.LagFigures;
 import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.impl.message.StatusMessages.ReplicaLag;
+import io.borough.impl.message.StatusMessages.SendLoss;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.message.StatusMessages.Troubles;
@@ -66,6 +68,7 @@ public final class Attention {
       attention.judgeTroubles(node.nodeId(), node.figures().troubles());
       attention.judgeTurns(node.nodeId(), node.figures().openTurns());
       attention.judgeLags(node.nodeId(), node.figures().lags());
+      attention.judgeSends(node.nodeId(), node.figures().application());
     }
     status.unkeptViews().forEach(attention::judgeUnkept);
     status.laggingViews().forEach(view ->
@@ -226,6 +229,21 @@ public final class Attention {
           + (lags.clockAheadMs() > 0 ? " ahead of" : " behind") + " the other nodes' clocks. Check NTP on that node, "
           + "or a failure of another node can delay timers and refuse writes.");
     }
+  }
+
+  /** Each node has one item, so that many addresses do not displace other concerns. */
+  private void judgeSends(String nodeId, ApplicationFigures application) {
+    if (application == null || application.losses().isEmpty()) { // a node of an earlier version reports none
+      return;
+    }
+    List<SendLoss> losses = application.losses();
+    SendLoss last = losses.get(0);
+    ofNode(Kind.LOST_SENDS, false, nodeId, "Node " + nodeId + " has lost "
+        + counted(losses.stream().mapToLong(SendLoss::count).sum(), "send", "sends")
+        + (losses.size() == 1 ? " to the address " : " to the addresses ")
+        + listed(losses.stream().map(SendLoss::address).toList()) + ", the last one " + duration(last.ageMs())
+        + " ago with " + last.code() + ". That node's log names partitions and causes. Repair the cause, and send "
+        + "again what is missing; a sender that must know the outcome needs a request or Borough.sender.");
   }
 
   private void judgeThread(String nodeId, BusyThread thread) {

@@ -4,7 +4,10 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.ExposedAddress;
 import io.borough.Payload;
+import io.borough.Request;
+import io.borough.RequestVerticle;
 import io.borough.ServiceActor;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.NodeClock;
@@ -21,6 +24,7 @@ import io.borough.verticles.access.AccessRole;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Tokens;
 import io.borough.verticles.kit.ShortPauses;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -272,6 +276,33 @@ class StatusHttpTest {
 
     await(node.admin().startErasure("other/card/1"));
     eventually(() -> failures(readerOfOthers), List.of("card of other/card/22")::equals);
+  }
+
+  @Test
+  void handlersAndAddressesAreShownOnlyWithinAClientsPrefixes() {
+    List<String> deployed = Stream.of("other/rooms/*", "secret/*").map(pattern -> await(node.deploy(pattern,
+        () -> new RequestVerticle() {
+          @Override
+          protected Future<Payload> handle(Request request) {
+            return Future.succeededFuture();
+          }
+        }, new DeploymentOptions()))).toList();
+    List<ExposedAddress> exposed =
+        List.of(await(node.expose("x".repeat(10_000), "other/rooms/1")), await(node.expose("y", "secret/1")));
+    try {
+      eventually(() -> patterns(monitor, "addresses"), List.of("other/rooms/1", "secret/1")::equals);
+      assertThat(patterns(monitor, "handlers")).containsExactly("other/rooms/*", "secret/*");
+      assertThat(patterns(readerOfOthers, "handlers")).containsExactly("other/rooms/*");
+      assertThat(patterns(readerOfOthers, "addresses")).containsExactly("other/rooms/1");
+      assertThat(status(readerOfOthers).encode()).contains("\"" + "x".repeat(200) + "...\"").doesNotContain("secret/");
+    } finally {
+      exposed.forEach(each -> await(each.close()));
+      deployed.forEach(id -> await(vertx.undeploy(id)));
+    }
+  }
+
+  private static List<String> patterns(String token, String list) {
+    return items(items(status(token), "nodes").get(0), list).stream().map(each -> each.getString("pattern")).toList();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.ApplicationFigures;
 import io.borough.impl.message.StatusMessages.BusyThread;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
@@ -15,6 +16,7 @@ import io.borough.impl.message.StatusMessages.LoadFigures;
 import io.borough.impl.message.StatusMessages.MemoryFigures;
 import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.impl.message.StatusMessages.ReplicaLag;
+import io.borough.impl.message.StatusMessages.SendLoss;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.SplitFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
@@ -59,6 +61,7 @@ class AttentionTest {
   private List<OpenTurn> turns = List.of();
   private SplitFigures split;
   private LagFigures lags;
+  private ApplicationFigures application;
   private TaskSettings settings = TaskSettings.NONE;
   private Troubles troubles =
       new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0, null, null, null);
@@ -75,8 +78,8 @@ class AttentionTest {
   private List<Concern> concerns() {
     List<NodeInfo> nodes = NODES.stream().map(id -> new NodeInfo(id, "host", 1, 2, 3, 4, NodeState.UP, "", 1, 10))
         .toList();
-    StatusReply figures =
-        new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles, List.of(), null, split, null, lags);
+    StatusReply figures = new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles, List.of(), null,
+        split, null, lags, application);
     return Attention.of(new ClusterStatus("a", 0, new RingInfo("name", "id", 1, 2, 10, nodes, shards, resting), 3,
         unreachable, List.of(new NodeReport("a", figures, null), new NodeReport("b", null, "older")), backup,
         List.of(), List.of(), settings));
@@ -114,13 +117,29 @@ class AttentionTest {
     Latencies none = new Latencies(List.of(), List.of());
     List<NodeReport> reports = NODES.stream().map(id -> new NodeReport(id, new StatusReply(0, 1, disk,
         new MemoryFigures(0, 0, 0, 0, 0), null, new LoadFigures(0, 0, 0, 0, 0, 0, none, none), led, turns, troubles,
-        List.of(), null, new SplitFigures(ShardId.of(1), "TIME", "says " + id, null), null, null), null)).toList();
+        List.of(), null, new SplitFigures(ShardId.of(1), "TIME", "says " + id, null), null, null, null), null))
+        .toList();
     RingInfo ring = new RingInfo("name", "id", 1, 2, 11, List.of(), List.of(shard(0, "b")), false);
     ClusterStatus status =
         new ClusterStatus("a", 0, ring, 3, List.of(), reports, backup, List.of(), List.of(), TaskSettings.NONE);
 
     assertThat(StatusJson.of(status, (permission, partition) -> true).getJsonObject("split"))
         .isEqualTo(JsonObject.of("shard", 1, "waitsFor", "TIME", "message", "says b"));
+    assertThat(StatusJson.of(status, (permission, partition) -> true).getJsonArray("nodes").getJsonObject(0).getMap())
+        .as("what an earlier version does not report is absent, and not 0").containsKey("turns")
+        .doesNotContainKeys("handlers", "streamsSending", "addresses", "lostSends", "workflows");
+  }
+
+  @Test
+  void recentlyLostSendsAreOneWarningThatNamesTheNodeAndTheAddresses() {
+    application = new ApplicationFigures(List.of(), 0, 0, List.of(), 9, List.of(), List.of());
+    assertThat(concerns()).isEmpty();
+
+    application = new ApplicationFigures(List.of(), 0, 0, List.of(), 9,
+        List.of(new SendLoss("mail", 3, 5_000, "OVERLOADED"), new SendLoss("log", 1, 9_000, "TIMEOUT")), List.of());
+    assertThat(kinds()).isEqualTo("LOST_SENDS");
+    assertThat(concerns().get(0).message())
+        .contains("Node a has lost 4 sends to the addresses mail and log", "5 seconds ago with OVERLOADED");
   }
 
   @Test

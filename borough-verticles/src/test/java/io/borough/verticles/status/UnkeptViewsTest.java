@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class UnkeptViewsTest {
   private static NodeReport report(String node) {
     List<String> views = node.equals("older") ? null : List.of(node.equals("declaring") ? "view" : "another");
-    return new NodeReport(
-        node, new StatusReply(0, 1, null, null, null, null, List.of(), List.of(), null, views, null, null, null, null),
+    return new NodeReport(node,
+        new StatusReply(0, 1, null, null, null, null, List.of(), List.of(), null, views, null, null, null, null, null),
         null);
   }
 

@@ -32,12 +32,63 @@ public sealed interface StatusMessages extends RecordMessage {
    * @param split null from an earlier build
    * @param calls null from an earlier build
    * @param lags null from an earlier build
+   * @param application null from an earlier build
    */
   record StatusReply(long timeMs, long uptimeMs, DiskFigures disk, MemoryFigures memory,
       @Nullable CertificateFigures certificate, LoadFigures load, List<ShardFigures> shards, List<OpenTurn> openTurns,
       Troubles troubles, @Added @Nullable List<String> views, @Added @Nullable List<PartitionLoad> hot,
-      @Added @Nullable SplitFigures split, @Added @Nullable CallFigures calls, @Added @Nullable LagFigures lags)
-      implements StatusMessages {}
+      @Added @Nullable SplitFigures split, @Added @Nullable CallFigures calls, @Added @Nullable LagFigures lags,
+      @Added @Nullable ApplicationFigures application) implements StatusMessages {}
+
+  /**
+   * The handlers, streams, addresses and workflows of the application on one node.
+   *
+   * @param lostSends since the node's start
+   * @param losses those of the last {@link SendLoss#PERIOD_MS}, the latest first
+   * @param workflows their patterns
+   */
+  record ApplicationFigures(List<HandlerFigures> handlers, long streamsSending, long streamsReceiving,
+      List<AddressFigures> addresses, long lostSends, List<SendLoss> losses, List<String> workflows) {
+    /** The most handlers, the most addresses and the most workflows that a node names. */
+    public static final int MAX_NAMED = 100;
+    private static final int MAX_ADDRESS_CHARS = 200;
+
+    /** Returns an address as a node reports it. The event bus does not bound its length. */
+    public static String shortened(String address) {
+      return address.codePointCount(0, address.length()) <= MAX_ADDRESS_CHARS ? address
+          : address.substring(0, address.offsetByCodePoints(0, MAX_ADDRESS_CHARS)) + "...";
+    }
+  }
+
+  /**
+   * The instances of one class of request handlers, and what they have counted since their deployment.
+   *
+   * @param pattern empty for handlers without one
+   * @param className empty for the handler function
+   */
+  record HandlerFigures(String pattern, String className, int instances, int openRequests, long requests,
+      long failures) {
+    /** Returns the sum of these instances and further ones. */
+    public HandlerFigures plus(HandlerFigures other) {
+      return new HandlerFigures(pattern, className, instances + other.instances, openRequests + other.openRequests,
+          requests + other.requests, failures + other.failures);
+    }
+  }
+
+  /** An exposed address, and the number of its sends that wait or are open. */
+  record AddressFigures(String address, String pattern, int queuedSends) {}
+
+  /**
+   * The sends to one address that were dropped, were refused or have failed.
+   *
+   * @param count since the address has last been without a loss for {@link #PERIOD_MS}
+   * @param ageMs of the last loss
+   * @param code the name of the last loss's error code
+   */
+  record SendLoss(String address, long count, long ageMs, String code) {
+    /** For how long a loss is reported: as long as a failed call. */
+    public static final long PERIOD_MS = MethodFigures.PERIOD_MS;
+  }
 
   /**
    * Where a node has fallen behind. The node reports only what has lasted, because one reply cannot show that; each

@@ -37,7 +37,7 @@ public final class StatusJson {
     SplitFigures split = status.split();
     JsonObject json = new JsonObject().put("node", status.nodeId()).put("time", time(status.timeMs()))
         .put("attention", array(Attention.of(status).stream().map(concern -> of(concern, allows))))
-        .put("nodes", array(status.nodes().stream().map(StatusJson::of)))
+        .put("nodes", array(status.nodes().stream().map(node -> of(node, allows))))
         .put("shards", array(status.shards().stream().map(StatusJson::of)))
         .put("openTurns", array(status.answered().stream().flatMap(node -> openTurns(node, allows))
             .sorted(Comparator.comparingLong(turn -> -turn.getLong("ageMs")))))
@@ -100,7 +100,7 @@ public final class StatusJson {
     return concern.kind() == Concern.Kind.BLOCKED_RUN ? json.put("partitions", new JsonArray(named)) : json;
   }
 
-  private static JsonObject of(NodeReport node) {
+  private static JsonObject of(NodeReport node, BiPredicate<Permission, String> allows) {
     JsonObject json = new JsonObject().put("nodeId", node.nodeId());
     StatusReply figures = node.figures();
     if (figures == null) {
@@ -117,6 +117,9 @@ public final class StatusJson {
         .put("storageMemoryBytes", memory.storageBytes());
     if (figures.certificate() != null) {
       json.put("certificateExpires", time(figures.certificate().expiresMs()));
+    }
+    if (figures.application() != null) {
+      json.mergeIn(ApplicationJson.of(figures.application(), allows));
     }
     return json.put("turns", load.turns()).put("failedTurns", load.failedTurns()).put("writes", load.writes())
         .put("reads", load.reads()).put("httpRequests", load.httpRequests()).put("httpErrors", load.httpErrors())

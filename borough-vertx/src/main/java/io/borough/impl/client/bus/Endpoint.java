@@ -53,6 +53,7 @@ final class Endpoint implements SharedConsumers.Receiver {
   private final Map<Future<Boolean>, String> openSends = new LinkedHashMap<>(); // with their partitions
   private Future<Void> withdrawn; // null while the endpoint wants messages
   private boolean refusing;
+  private volatile int queuedSends; // the size of openSends, for other threads
 
   Endpoint(Vertx vertx, BusHost host, Dialect dialect, BusOptions options, ByteBudget.Account sends,
       SendFailures failures) {
@@ -175,9 +176,18 @@ final class Endpoint implements SharedConsumers.Receiver {
     if (isSend) {
       Future<Boolean> answered = outcome.map(true).otherwise(cause -> cause instanceof HandlerException);
       openSends.put(answered, request.partition());
-      answered.onComplete(done -> openSends.remove(answered));
+      queuedSends = openSends.size();
+      answered.onComplete(done -> {
+        openSends.remove(answered);
+        queuedSends = openSends.size();
+      });
     }
     return outcome;
+  }
+
+  /** Returns the number of sends that wait or are open. Thread: any. */
+  int queuedSends() {
+    return queuedSends;
   }
 
   private long timeoutOf(Message<?> request) {

@@ -6,6 +6,8 @@ import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.message.StatusMessages.AddressFigures;
+import io.borough.impl.message.StatusMessages.ApplicationFigures;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.BusOptions;
@@ -14,6 +16,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -63,6 +66,14 @@ public final class ExposedAddresses {
   /** Returns the patterns of the addresses that serve generated proxies. */
   public synchronized List<String> proxyPatterns() {
     return exposed.stream().filter(each -> each.options.isGeneratedProxies()).map(Exposed::pattern).toList();
+  }
+
+  /** Returns the addresses with the most queued sends. */
+  public synchronized List<AddressFigures> figures() {
+    return exposed.stream().filter(each -> each.endpoint != null)
+        .map(each -> new AddressFigures(ApplicationFigures.shortened(each.address), each.pattern,
+            each.endpoint.queuedSends()))
+        .sorted(Comparator.comparingInt(each -> -each.queuedSends())).limit(ApplicationFigures.MAX_NAMED).toList();
   }
 
   private static Future<ExposedAddress> invalid(String why) {

@@ -6,6 +6,7 @@ import io.borough.impl.async.Deadline;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.message.StatusMessages.SendLoss;
 import io.borough.impl.transport.bus.MessageInternals;
 import io.borough.impl.transport.bus.SharedConsumers;
 import io.borough.options.BusOptions;
@@ -28,13 +29,14 @@ public final class NodeBus {
 
   private final BusHost host;
   private final ByteBudget.Account sends;
-  private final SendFailures failures = new SendFailures();
+  private final SendFailures failures;
   private final Map<Endpoint, Runnable> endpoints = new LinkedHashMap<>(); // with what each releases; guarded by this
   private final List<Runnable> releases;
   private boolean closed; // guarded by this
 
   public NodeBus(BusHost host) {
     this.host = host;
+    this.failures = new SendFailures(host.ticker());
     this.sends = host.budget().account(MemoryPlan.BUS_SENDS_SHARE);
     String ofCluster = new ClusterDialect(host).address();
     this.releases = List.of(useCodecs(host.vertx()),
@@ -182,6 +184,11 @@ public final class NodeBus {
   /** Returns how many sends were dropped, were refused or have failed. */
   public long failedSends() {
     return failures.count();
+  }
+
+  /** Returns the addresses that have lost sends lately, the latest first. */
+  public List<SendLoss> recentLosses() {
+    return failures.recent().all();
   }
 
   /** Returns the bytes of the sends that wait or are open. */

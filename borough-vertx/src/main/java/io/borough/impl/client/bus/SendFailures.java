@@ -1,6 +1,7 @@
 package io.borough.impl.client.bus;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.vertx.core.eventbus.Message;
@@ -14,10 +15,16 @@ final class SendFailures {
 
   private final AtomicLong count = new AtomicLong();
   private final LogLimiter lines = new LogLimiter(20, Duration.ofSeconds(10));
+  private final RecentLosses recent;
+
+  SendFailures(Ticker ticker) {
+    this.recent = new RecentLosses(ticker);
+  }
 
   /** Logs one line for each address and error code in ten seconds. */
   void add(Message<?> send, BoroughException failure) {
     long total = count.incrementAndGet();
+    recent.add(send.address(), failure.code());
     if (lines.allowsDistinct(send.address() + " " + failure.code())) {
       String partition = send.headers().get(BusRequest.PARTITION);
       String text = (partition == null ? "" : ", for partition " + partition) + ": " + failure.getMessage();
@@ -28,5 +35,9 @@ final class SendFailures {
 
   long count() {
     return count.get();
+  }
+
+  RecentLosses recent() {
+    return recent;
   }
 }
