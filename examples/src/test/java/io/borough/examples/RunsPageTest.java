@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** An operator learns of blocked runs, and lists, reads, retries, restarts and terminates runs in the console. */
+/** An operator learns of blocked runs, and lists, reads, repairs, cancels and terminates runs in the console. */
 @ProcessTest
 @NeedsBrowser
 class RunsPageTest {
@@ -70,7 +70,7 @@ class RunsPageTest {
   }
 
   /** The steps of an order. */
-  public enum Plan { MAIL, COMMITTED_MAIL, PARENT, CHILD }
+  public enum Plan { MAIL, COMMITTED_MAIL, PARENT, CHILD, COMMITTED_REST }
 
   /** The workflow. */
   public interface Order extends Workflow<Plan, String> {}
@@ -103,6 +103,10 @@ class RunsPageTest {
       switch (plan) {
         case PARENT -> compose(flow);
         case CHILD -> flow.sleep("rest", Duration.ofDays(1)).await();
+        case COMMITTED_REST -> {
+          flow.commit("shipped");
+          flow.sleep("rest", Duration.ofDays(1)).await();
+        }
         default -> {
           if (plan == Plan.COMMITTED_MAIL) {
             flow.commit("shipped");
@@ -138,6 +142,7 @@ class RunsPageTest {
     for (String pattern : List.of("order/*", "refund/*", "trip/*")) {
       await(node.deployService(pattern, Order.class, OrderActor::new, new ActorOptions()));
     }
+    await(node.deployActor("stay/*", OrderActor::new, new ActorOptions())); // its class alone says what it is
     String url = "http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort();
     api = new HttpApi(url);
     browser = Browser.start();
@@ -239,6 +244,36 @@ class RunsPageTest {
     awaitState(WorkflowState.SUCCEEDED, refunds);
     user.visit("partitions/refund%2F2/steps");
     assertThat(browser.texts(".facts div")).contains("Round\n2");
+  }
+
+  @Test
+  void aDeployedWorkflowIsChosenByAClickAndItsRunsAreCancelledUnlessTheyRefuse() {
+    startRuns(Plan.CHILD, List.of("stay/<i>1", "stay/2"));
+    startRuns(Plan.COMMITTED_REST, List.of("stay/shipped"));
+    user.visit("runs");
+    browser.awaitTexts("#workflows a", List.of("order/*", "refund/*", "stay/*", "trip/*"));
+    browser.click("#workflows [href*=stay]");
+    browser.awaitText("#runs .search", "3 runs");
+    assertThat(PageAudit.flaws(browser, user, "workflows")).isEmpty();
+
+    browser.click("[aria-label='Cancel stay/shipped']");
+    browser.type("#confirmation", "stay/shipped", Keys.ENTER);
+    browser.awaitText("dialog [role=alert]", "RUN_COMMITTED");
+    browser.screenshot("console-run-cancel-refused");
+    browser.click("dialog [type=button]");
+
+    browser.click("[aria-label='Cancel stay/<i>1']");
+    user.confirm("stay/<i>1");
+    awaitState(WorkflowState.CANCELLED, List.of("stay/<i>1"));
+    browser.awaitText("[data-label=State]", "cancelled");
+    awaitState(WorkflowState.RUNNING, List.of("stay/2", "stay/shipped"));
+
+    user.visit("partitions/stay%2F2/steps");
+    browser.click("[aria-label='Cancel stay/2']");
+    user.confirm("stay/2");
+    browser.awaitText(".facts", "cancelled");
+    assertThat(browser.texts("main button")).doesNotContain("Cancel");
+    awaitState(WorkflowState.CANCELLED, List.of("stay/2"));
   }
 
   @Test

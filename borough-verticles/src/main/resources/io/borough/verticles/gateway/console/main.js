@@ -2,6 +2,7 @@
 import { backupsPage } from './cluster/backups.js';
 import { callsPage } from './cluster/calls.js';
 import { erasuresPage } from './cluster/erasures.js';
+import { handlersPage } from './cluster/handlers.js';
 import { nodesPage } from './cluster/nodes.js';
 import { outboxesPage } from './cluster/outboxes.js';
 import { overviewPage } from './cluster/overview.js';
@@ -25,7 +26,7 @@ import { empty, failed } from './ui/states.js';
 
 const PAGES = new Map([
   ['', { label: 'Cluster', show: overviewPage }],
-  ['calls', { label: 'Services', show: callsPage }],
+  ['calls', { label: 'Services', show: page => (page.path[1] === 'handlers' ? handlersPage(page) : callsPage(page)) }],
   ['nodes', { label: 'Nodes', show: nodesPage }],
   ['shards', { label: 'Shards', show: shardsPage }],
   ['partitions', { label: 'Partitions', show: page => (page.path[1] ? partitionPage(page) : searchPage(page)) }],

@@ -90,7 +90,7 @@ function latency({ latency: { boundsMs, counts } }, fraction) {
   return ms <= boundsMs[0] ? `≤ ${duration(boundsMs[0])}` : `${ms >= boundsMs.at(-1) ? '≥ ' : ''}${duration(ms)}`;
 }
 
-function missingNodes(missing) {
+export function missingNodes(missing) {
   return missing.length > 0 && h('p', { class: 'notice warning' },
     'These nodes are left out, because they have not answered or run an older version: ',
     missing.map((node, i) => [i > 0 && ', ', name(node)]), '.');

@@ -1,4 +1,4 @@
-// The first page: what needs an operator, the services, the ring, the nodes, the charts and the busiest partitions.
+// The first page: what needs an operator, the application, the ring, the nodes, the charts and the busiest partitions.
 import { cluster, isDown } from '../gateway/cluster.js';
 import { visible } from '../text/bytes.js';
 import { count, duration, number, size } from '../text/format.js';
@@ -10,6 +10,7 @@ import { lastBackup } from './backups.js';
 import { callsCard } from './calls.js';
 import { charts } from './charts.js';
 import { nodeLabel } from './colors.js';
+import { handlersCard } from './handlers.js';
 import { briefNodes } from './nodes.js';
 import { ringPicture } from './ring.js';
 import { patternLinks, patternOf } from './runs.js';
@@ -33,6 +34,7 @@ export function overviewPage(page) {
     heading('Cluster'),
     live(page, attention),
     callsCard(page),
+    handlersCard(page),
     h('div', { class: 'overview' },
       card('Ring', live(page, ringPicture)),
       h('div', {}, card(null, live(page, summary)), card('Nodes', live(page, briefNodes)))),

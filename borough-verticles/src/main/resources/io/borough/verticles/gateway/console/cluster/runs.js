@@ -1,13 +1,16 @@
 // The runs of a pattern by state, and the orders for all of them. The gateway does a bounded part in each request.
 import { access, firstPrefix } from '../gateway/access.js';
 import { json, posted } from '../gateway/api.js';
-import { ORDER_TIMEOUT_MS, RESTART_EFFECT, causeOf, repairButton, runLink, stateOf } from '../partition/run.js';
+import { cluster } from '../gateway/cluster.js';
+import {
+  ORDER_TIMEOUT_MS, RESTART_EFFECT, cancelButton, causeOf, repairButton, runLink, stateOf,
+} from '../partition/run.js';
 import { nameText } from '../text/bytes.js';
 import { count, number } from '../text/format.js';
 import { actionButton, announce, confirmByName } from '../ui/actions.js';
 import { address, go } from '../ui/address.js';
 import { card, field, fill, form, h, heading, hint, link, name, tabs, textInput, time, update } from '../ui/dom.js';
-import { empty, failed, failedChange, refusal } from '../ui/states.js';
+import { empty, failed, failedChange, live, refusal } from '../ui/states.js';
 import { PAGE_SIZE, pager, table } from '../ui/table.js';
 
 const MAX_UNANSWERED = 16; // runs in a row, after which the workflow probably has no actor
@@ -36,10 +39,21 @@ export function runsPage(page) {
   const input = textInput({ id: 'pattern', type: 'search', value: pattern ?? firstPrefix() });
   const search = () => go(address(['runs'], { pattern: input.value.replace(/\*?$/, '*'), state }));
   return [heading('Runs of workflows'), card(null,
+    live(page, () => workflows(page)),
     form({ class: 'inline', role: 'search' }, search,
       field('Pattern of the workflow', input), h('button', { class: 'solid' }, 'Search')),
-    refusal('read') ?? (pattern ? runs(page) : empty('Enter a pattern such as ', h('code', {}, 'order/*'),
+    refusal('read') ?? (pattern ? runs(page) : empty('Choose or enter a pattern such as ', h('code', {}, 'order/*'),
       ', or read every partition of ', patternLinks((access.prefixes ?? ['']).map(each => `${each}*`), state), '.')))];
+}
+
+/** Returns a link for each pattern that a node has deployed as a workflow. One of a whole name has a single run. */
+function workflows({ query: { pattern, state } }) {
+  const known = [...new Set(cluster.status?.nodes.flatMap(node => node.workflows ?? []))].sort();
+  return known.length > 0 && h('div', { id: 'workflows' }, h('h2', {}, 'Deployed workflows'),
+    h('nav', { class: 'choices', 'aria-label': 'Deployed workflows' }, known.map(each => h('a', {
+      href: each.endsWith('*') ? address(['runs'], { pattern: each, state }) : address(['partitions', each, 'steps']),
+      'aria-current': each === pattern && 'page',
+    }, name(each)))));
 }
 
 function runs(page) {
@@ -105,8 +119,13 @@ function runsTable(page, found, outcome) {
     ['State', run => [stateOf(run), (run.blockedBy ?? run.failure) && hint(causeOf(run.blockedBy ?? run.failure))]],
     ['Open steps', openSteps],
     ['Started', run => time(run.started)],
-    ['Action', run => repairButton(page, run, outcome) || '–'],
+    ['Action', run => actionsOf(page, run, outcome)],
   ], found, run => run.partition);
+}
+
+function actionsOf(page, run, outcome) {
+  const buttons = [repairButton(page, run, outcome), cancelButton(page, run)].filter(Boolean);
+  return buttons.length === 0 ? '–' : h('div', { class: 'actions' }, buttons);
 }
 
 function openSteps({ open }) {

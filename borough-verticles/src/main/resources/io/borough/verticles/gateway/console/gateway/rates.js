@@ -11,6 +11,8 @@ const LONGEST_SECONDS = 10;
 export class Rates {
   /** Oldest first. Each has its `time` in seconds, each counter's rate, and `turnLatency50` and the like. */
   samples = [];
+  /** The present requests per second of each handler, by its `handlerKey`. */
+  handlers = new Map();
   #previous = new Map();
   #time = null;
 
@@ -25,9 +27,28 @@ export class Rates {
       .filter(([earlier, later]) => earlier && later.uptimeMs > earlier.uptimeMs); // a restart resets the counters
     this.samples = this.samples.filter(sample => sample.time > time - KEPT_SECONDS && sample.time < time);
     this.samples.push(elapsed > LONGEST_SECONDS || pairs.length === 0 ? { time } : sampleOf(time, pairs));
+    this.handlers = handlerRates(elapsed > LONGEST_SECONDS ? [] : pairs);
     nodes.forEach(node => this.#previous.set(node.nodeId, node)); // one that has not answered keeps its last figures
     this.#time = time;
   }
+}
+
+/** Names the handlers of one pattern and class, on all nodes. */
+export function handlerKey(handler) {
+  return JSON.stringify([handler.pattern, handler.class]);
+}
+
+function handlerRates(pairs) {
+  const rates = new Map();
+  for (const [earlier, later] of pairs) {
+    const before = new Map(earlier.handlers?.map(each => [handlerKey(each), each.requests]));
+    for (const handler of later.handlers?.filter(each => before.has(handlerKey(each))) ?? []) {
+      const key = handlerKey(handler);
+      const gained = Math.max(0, handler.requests - before.get(key)); // a deployment resets the counter
+      rates.set(key, (rates.get(key) ?? 0) + gained * 1000 / (later.uptimeMs - earlier.uptimeMs));
+    }
+  }
+  return rates;
 }
 
 function sampleOf(time, pairs) {

@@ -1,4 +1,4 @@
-// What the list of runs and a run's page share: states, causes, and the buttons that retry, restart and terminate.
+// What the list of runs and a run's page share: states, causes, and the buttons that act on a run.
 import { request } from '../gateway/api.js';
 import { nameText } from '../text/bytes.js';
 import { actionButton, announce, askFor, changing, confirmByName } from '../ui/actions.js';
@@ -44,6 +44,26 @@ export function repairButton(page, run, outcome, hasStuckStep = false) {
     verb: 'Restart the run',
     change: () => order(page, run, 'restart', 'restarted'),
   }));
+}
+
+/** Calls the workflow's own `cancel`, which the application may have overridden to check its caller. */
+export function cancelButton(page, run) {
+  const { partition } = run;
+  const ask = () => confirmByName(page, {
+    title: 'Cancel this run?',
+    effect: 'It begins no further step, cancels its children, and undoes the steps that have an undo. '
+      + 'It cannot be continued.',
+    target: nameText(partition),
+    verb: 'Cancel the run',
+    dismiss: 'Keep the run',
+    change: async () => {
+      await request('POST', ['partitions', partition, 'requests', 'cancel']);
+      announce('The cancellation of ', name(partition), ' is stored.');
+      leave(page);
+    },
+  });
+  return !run.ended && !run.cancelled && run.state !== 'UNDOING'
+    && actionButton('Cancel', 'call', ask, { 'aria-label': `Cancel ${nameText(partition)}` });
 }
 
 export function terminateButton(page, run) {

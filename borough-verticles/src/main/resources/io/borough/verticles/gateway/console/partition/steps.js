@@ -7,7 +7,7 @@ import { leave } from '../ui/address.js';
 import { badge, card, facts, field, h, hint, name, textInput, time } from '../ui/dom.js';
 import { empty, loaded } from '../ui/states.js';
 import { PAGE_SIZE, pager, table } from '../ui/table.js';
-import { ORDER_TIMEOUT_MS, causeOf, repairButton, runLink, stateOf, terminateButton } from './run.js';
+import { ORDER_TIMEOUT_MS, cancelButton, causeOf, repairButton, runLink, stateOf, terminateButton } from './run.js';
 import { failureText } from './schedule.js';
 import { read, scan } from './store.js';
 
@@ -84,7 +84,8 @@ function runCard(page, run, hasStuckStep) {
     notice('warning', 'Failure', run.failure),
     notice('warning', 'Refused settlement or order', run.refusedSettlement),
     outcome,
-    h('div', { class: 'actions' }, repairButton(page, run, outcome, hasStuckStep), terminateButton(page, run)));
+    h('div', { class: 'actions' }, repairButton(page, run, outcome, hasStuckStep), cancelButton(page, run),
+      terminateButton(page, run)));
 }
 
 function columnsOf(steps) {

@@ -71,6 +71,7 @@ export function changing(box, change, describe = failedChange) {
  *
  * @param effect what the change does, in words
  * @param fields the controls that the change reads, if any
+ * @param dismiss the label of the button that closes the dialog, where "Cancel" would mislead
  * @param target the name as it is shown, so that it can be typed
  */
 export function confirmByName(page, { fields, target, verb, ...question }) {
@@ -85,7 +86,7 @@ export function askFor(page, question) {
   openDialog(page, question, h('button', { class: 'solid' }, question.verb), () => true);
 }
 
-function openDialog(page, { title, effect, fields, change, describe }, submit, isConfirmed) {
+function openDialog(page, { title, effect, fields, change, describe, dismiss = 'Cancel' }, submit, isConfirmed) {
   const outcome = h('div');
   const run = changing(outcome, async () => {
     await change();
@@ -98,7 +99,7 @@ function openDialog(page, { title, effect, fields, change, describe }, submit, i
       fields,
       outcome,
       h('div', { class: 'actions' },
-        submit, h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'))));
+        submit, h('button', { type: 'button', onclick: () => dialog.close() }, dismiss))));
   dialog.onclose = () => dialog.remove();
   page.signal.addEventListener('abort', () => dialog.close());
   document.body.append(dialog);
