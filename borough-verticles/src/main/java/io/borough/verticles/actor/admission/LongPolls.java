@@ -66,6 +66,7 @@ final class LongPolls<C> {
       pollEnded = true;
       polls--;
     }
+    forgetIfIdle();
   }
 
   /**
@@ -96,6 +97,13 @@ final class LongPolls<C> {
     watchedEnded = false;
     pollEnded = false;
     earlier.add(new LinkedHashSet<>(watched.keySet()));
+    forgetIfIdle();
+  }
+
+  private void forgetIfIdle() {
+    if (watched.isEmpty()) { // no look follows that would drop the ended calls
+      earlier.clear();
+    }
   }
 
   /** Returns whether old calls have ended in a row, and collects those that stay open ahead of it, or else all. */
