@@ -764,6 +764,46 @@ public interface Borough {
   }
 
   /**
+   * Opens an exchange, as {@link #exchange(String, Class, Class, RequestOptions)} does, with a timeout of 30 seconds.
+   *
+   * @param partition the partition's name
+   * @param items the class of the items
+   * @param answers the class of the answers
+   * @param <I> the items
+   * @param <A> the answers
+   * @return an open exchange
+   */
+  default <I, A> Exchange<I, A> exchange(String partition, Class<I> items, Class<A> answers) {
+    return exchange(partition, items, answers, new RequestOptions().setTimeoutMs(30_000));
+  }
+
+  /**
+   * Opens an exchange with a partition's handler, which reads the items from its request's stream {@code "body"}, and
+   * answers each of them in order in its reply's stream of that name. The exchange continues through a fail-over, a
+   * move, a split and a redeployment. Its first write sends its first request.
+   *
+   * <p>It fails with the handler's {@link io.borough.error.HandlerException}, or with {@code HANDLER_FAILED} for
+   * another failure of the handler's own; with {@code ANSWER_MISMATCH} when the answers do not match the items in
+   * number; with {@code TIMEOUT}; with {@code UNREADABLE_REPLY}; with {@code NO_HANDLER} unless a handler has replied
+   * before; and with {@code STOPPED} when this node stops. Undeploying the calling verticle closes it.
+   *
+   * @param partition the partition's name
+   * @param items the class of the items
+   * @param answers the class of the answers
+   * @param options of each request. Their timeout is the longest wait for the next answer, whatever breaks meanwhile.
+   *     Without a principal, all requests have that of this method's caller
+   * @param <I> the items
+   * @param <A> the answers
+   * @return an open exchange
+   * @throws io.borough.error.BoroughException {@code INVALID_ARGUMENT} when actors serve the partition, for buffers as
+   *     items or answers, and for options with a request id or of a read; {@code NAME_INVALID}; {@code NOT_STARTED} or
+   *     {@code STOPPED} unless this node runs
+   */
+  default <I, A> Exchange<I, A> exchange(String partition, Class<I> items, Class<A> answers, RequestOptions options) {
+    throw Unimplemented.failure(this, "exchange");
+  }
+
+  /**
    * Follows a stream and misses nothing: whenever it breaks, it is asked for again, from the last item on.
    *
    * <pre>{@code

@@ -80,10 +80,14 @@ public interface ItemStream<T> extends ReadStream<T> {
 
   /**
    * Pipes this stream as Vert.x does. A {@link Channel} as the destination fails when this stream fails, where other
-   * destinations are ended, and this stream is closed when the channel fails or its reader gives up.
+   * destinations are ended, and this stream is closed when the channel fails or its reader gives up. The same holds for
+   * an {@link Exchange}.
    */
   @Override
   default Future<Void> pipeTo(WriteStream<T> destination) {
+    if (destination instanceof Exchange<T, ?> exchange) {
+      return exchange.writeAll(this);
+    }
     return destination instanceof Channel<T> channel ? channel.writeAll(this) : ReadStream.super.pipeTo(destination);
   }
 }

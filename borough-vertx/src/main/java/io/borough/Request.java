@@ -41,6 +41,16 @@ public interface Request extends Call {
   Payload payload();
 
   /**
+   * Returns the place of this request in its {@link Exchange}. A handler that stores the number of the last item with
+   * the item's effect can tell an item that it gets again.
+   *
+   * @return null unless an exchange has sent the request
+   */
+  default Exchange.Position exchange() {
+    return null;
+  }
+
+  /**
    * Lets the request's streams outlive the reply and the reply's streams. A handler calls this before it replies, and
    * must then read each stream to its end or close it. The streams still fail when the handler fails or is too late.
    *

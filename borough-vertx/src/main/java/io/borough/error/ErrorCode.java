@@ -28,7 +28,7 @@ import java.util.Objects;
  *   <tr><td>429</td><td>{@link #OVERLOADED}</td></tr>
  *   <tr><td>its own</td><td>{@link #HANDLER_REFUSED}: that of the {@link HandlerException}</td></tr>
  *   <tr><td>500</td><td>{@link #HANDLER_FAILED}, {@link #TURN_FAILED}, {@link #ACTIVATION_FAILED}, {@link
- *       #IMPORT_INCOMPLETE}, {@link #UNREADABLE_REPLY} and every 4xx</td></tr>
+ *       #IMPORT_INCOMPLETE}, {@link #UNREADABLE_REPLY}, {@link #ANSWER_MISMATCH} and every 4xx</td></tr>
  *   <tr><td>501</td><td>{@link #NO_HANDLER}, {@link #UNSUPPORTED}</td></tr>
  *   <tr><td>503</td><td>every other 2xx</td></tr>
  *   <tr><td>504</td><td>{@link #READ_TIMEOUT} and every other 3xx</td></tr>
@@ -188,6 +188,8 @@ public enum ErrorCode {
   IMPORT_INCOMPLETE(305),
   /** The request has run, and the caller cannot decode its reply or an item of its stream. */
   UNREADABLE_REPLY(306),
+  /** The handler of an exchange has not sent one answer for each item. */
+  ANSWER_MISMATCH(307),
 
   // 4xx storage: a replica's disk or the target of backups failed; an operator must check it
 
@@ -282,7 +284,7 @@ public enum ErrorCode {
       case RANGE_NOT_SATISFIABLE -> 416;
       case HOST_REFUSED -> 421; // Misdirected Request; 403 would suggest missing credentials
       case OVERLOADED -> 429;
-      case HANDLER_FAILED, TURN_FAILED, ACTIVATION_FAILED, IMPORT_INCOMPLETE, UNREADABLE_REPLY -> 500;
+      case HANDLER_FAILED, TURN_FAILED, ACTIVATION_FAILED, IMPORT_INCOMPLETE, UNREADABLE_REPLY, ANSWER_MISMATCH -> 500;
       case NO_HANDLER, UNSUPPORTED -> 501;
       case READ_TIMEOUT -> 504;
       default -> switch (number / 100) {

@@ -211,6 +211,11 @@ public final class HandlerPool {
       return name;
     }
 
+    /** Returns whether the handler's verticle has stopped, and its timers and clients are being closed. */
+    boolean isUndeployed() {
+      return Contexts.isDeployment(context) && Contexts.isClosed(context);
+    }
+
     /** Returns a context for one request. It begins with the locals that the verticle has set while it started. */
     Context newContext() {
       return Contexts.copy(context);

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler;
 
+import io.borough.Exchange;
 import io.borough.Invocation.Kind;
 import io.borough.Partition;
 import io.borough.Payload;
@@ -20,6 +21,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.payload.ExchangeHeader;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.actor.admission.CallScheduler;
@@ -266,6 +268,12 @@ final class HandlerRunner {
   /** Runs on the thread that completes the handler's future. */
   private void completed(OpenRequest request, LocalRequest local, AsyncResult<Payload> reply) {
     Throwable failure = BoroughException.unwrap(reply.cause());
+    if (reply.failed() && local.exchange != null && ExchangeFailures.isBreak(request, failure)) {
+      if (requests.end(request)) {
+        ExchangeFailures.reset(request, failure);
+      }
+      return;
+    }
     if (reply.failed()) {
       failureLog.failed(request, failure);
     }
@@ -297,12 +305,16 @@ final class HandlerRunner {
         payload.headers().set(HandlerReply.KEEPS_READING, "true");
       }
       HandlerReply reply = new HandlerReply(streams.send(payload));
+      if (local.exchange != null) {
+        ExchangeFailures.nameOwn(request, failureLog);
+      }
       request.forecast().replied(reply.heldBytes(), budget);
       request.report(null);
       request.inbound().reply(reply);
-      if (keepsReading) {
+      if (keepsReading || local.exchange != null) {
         kept.add(request.partition(), local.leader, streams);
-      } else {
+      }
+      if (!keepsReading) {
         streams.abandonAfterSent();
       }
     } catch (Throwable e) { // the caller must receive a failure
@@ -337,6 +349,7 @@ final class HandlerRunner {
     private final ClusterClient cluster;
     private final Partition partition;
     private final Payload payload;
+    private final Exchange.Position exchange; // null for a request of no exchange
     private final LeaderHint leader;
     private volatile boolean keepsReading;
 
@@ -346,6 +359,7 @@ final class HandlerRunner {
       this.cluster = cluster;
       this.partition = cluster.localPartition(inbound.message().partition(), leader);
       this.payload = payload;
+      this.exchange = ExchangeHeader.read(payload.headers());
       this.leader = leader;
     }
 
@@ -370,6 +384,11 @@ final class HandlerRunner {
     @Override
     public Payload payload() {
       return payload;
+    }
+
+    @Override
+    public Exchange.Position exchange() {
+      return exchange;
     }
   }
 }

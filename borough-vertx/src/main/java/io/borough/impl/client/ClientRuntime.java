@@ -13,6 +13,7 @@ import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.feed.Feeds;
+import io.borough.impl.client.request.ExchangeClient;
 import io.borough.impl.client.request.RequestClient;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.ClientSessions;
@@ -66,6 +67,7 @@ public final class ClientRuntime {
   private final Callers callers;
   private final Views views;
   private final ExposedAddresses exposed = new ExposedAddresses();
+  private volatile ExchangeClient exchanges; // of the last start
 
   public ClientRuntime(BoroughOptions options) {
     this(options, Ticker.SYSTEM, NodeClock.SYSTEM);
@@ -143,6 +145,7 @@ public final class ClientRuntime {
     messenger.onLateReply((from, reply) -> releaseLate(messenger, from, reply));
     RequestRouter router = new RequestRouter(vertx, messenger, membership, routes,
         options.getStream().getMaxPendingCalls());
+    exchanges = new ExchangeClient(vertx, router, cluster::request, name -> membership.turnsOf(name) != null);
     state.open(new ClientState.Parts(vertx, messenger, membership, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
             partition -> membership.turnsOf(partition) != null, membership::describePatterns),
@@ -174,6 +177,7 @@ public final class ClientRuntime {
     }
     Future<Void> addresses = closing.bus().close();
     views.close();
+    exchanges.close();
     closing.feeds().close();
     closing.router().close();
     return closing.streams().close()
@@ -200,6 +204,12 @@ public final class ClientRuntime {
   /** Sends a request to a partition's handler through {@link #cluster}. */
   public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions) {
     return cluster.request(partition, payload, requestOptions);
+  }
+
+  /** Returns the exchanges of the running node. */
+  public ExchangeClient exchanges() {
+    state.parts(); // throws unless the node runs
+    return exchanges;
   }
 
   /** Returns the views that the node declares and reads, also while it does not run. */

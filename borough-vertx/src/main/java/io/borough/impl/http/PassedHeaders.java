@@ -2,6 +2,7 @@ package io.borough.impl.http;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.codec.BusTypes;
+import io.borough.impl.payload.ExchangeHeader;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import java.util.Map;
@@ -22,7 +23,8 @@ public final class PassedHeaders {
       try {
         if (name.equalsIgnoreCase(HttpHeaders.CONTENT_TYPE.toString())) {
           to.set(name, header.getValue());
-        } else if (isOwn(name) ? !BusTypes.marksAddress(name, header.getValue())
+        } else if (isOwn(name)
+            ? !BusTypes.marksAddress(name, header.getValue()) && !ExchangeHeader.NAME.equalsIgnoreCase(name)
             : name.regionMatches(true, 0, "X-", 0, 2)) {
           to.add(name, header.getValue());
         }

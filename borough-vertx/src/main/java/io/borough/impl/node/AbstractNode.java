@@ -4,6 +4,7 @@ import io.borough.Admin;
 import io.borough.Borough;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
+import io.borough.Exchange;
 import io.borough.ExposedAddress;
 import io.borough.Interceptor;
 import io.borough.Invocation;
@@ -146,6 +147,13 @@ public abstract class AbstractNode implements Borough {
     return new OrderedWriter<>(CallerContext.of(client.vertx()), "the sink of " + call.name() + " of " + partition,
         sink, ServiceSink.MAX_BATCH_ITEMS,
         ServiceSink.batchBytes(client.cluster().callsOf(partition).limits().maxBatchBytes()));
+  }
+
+  @Override
+  public final <I, A> Exchange<I, A> exchange(String partition, Class<I> items, Class<A> answers,
+      RequestOptions options) {
+    warnOfCallFromTurn(partition);
+    return client.exchanges().open(partition, items, answers, options);
   }
 
   /** Only the turns of services and of actors with declared state have contexts that show them. */

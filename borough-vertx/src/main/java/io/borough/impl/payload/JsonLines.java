@@ -45,11 +45,19 @@ public final class JsonLines {
     if (item == null) {
       throw new IllegalArgumentException("a stream has no nulls");
     }
-    Buffer line = JsonValues.toLine(item, type);
+    Buffer line = item instanceof RawLine raw
+        ? Buffer.buffer(raw.bytes().length() + 1).appendBuffer(raw.bytes()).appendByte((byte) '\n')
+        : JsonValues.toLine(item, type);
     if (line.length() > MAX_BYTES) {
       throw new IllegalArgumentException("an item of " + line.length() + " bytes as JSON; at most " + MAX_BYTES);
     }
     return line;
+  }
+
+  /** Returns the object of a line that has no line end, or throws why the line is none of that type. */
+  @SuppressWarnings("unchecked") // the type is that of T
+  public static <T> T item(Buffer line, Type type) {
+    return (T) (type == RawLine.class ? new RawLine(line) : JsonValues.fromLine(line, type));
   }
 
   /** Returns what the reader of a stream is told whose next item cannot be sent. Asking again would not help. */
@@ -313,10 +321,9 @@ public final class JsonLines {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the type is that of T
     protected T open(Buffer line) {
       try {
-        T item = (T) JsonValues.fromLine(line, type);
+        T item = item(line, type);
         itemCount++;
         reportProgress(source); // one buffer may have thousands of items
         return item;

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends the buffers of a source as far as there is credit, and pauses the source when there is none.
@@ -48,6 +49,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private volatile boolean paused = true;
   private volatile Reading reading; // null when the source is not read, or can be read again
   private volatile IdleDeadline deadline; // null without an idle timeout
+  private volatile UnaryOperator<BoroughException> failureMapper = UnaryOperator.identity();
 
   private final SendCredit credit = new SendCredit();
   private final Deque<Buffer> unsent = new ArrayDeque<>(); // a frame or two: the source is paused while there are any
@@ -178,6 +180,11 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   @Override
   public void watch(IdleDeadline next) {
     deadline = next;
+  }
+
+  @Override
+  public void mapSourceFailure(UnaryOperator<BoroughException> mapper) {
+    failureMapper = mapper;
   }
 
   BusId peer() {
@@ -315,7 +322,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       return;
     }
     if (sourceFailure != null) {
-      giveUp(sourceFailure);
+      giveUp(failureMapper.apply(sourceFailure));
     } else if (sourceEnded) {
       endSent = true;
       progress();

@@ -288,7 +288,8 @@ public final class MessageStreams implements StreamTransport {
     if (code == ErrorCode.HANDLER_REFUSED && reset.fromWriter()) { // with the text that the plain event bus has too
       return Failures.of(new ReplyException(ReplyFailure.RECIPIENT_FAILURE, reset.code(), reset.reason()));
     }
-    boolean kept = code == ErrorCode.STREAM_BROKEN || code == ErrorCode.OVERLOADED && reset.fromWriter();
+    boolean kept = code == ErrorCode.STREAM_BROKEN
+        || reset.fromWriter() && (code == ErrorCode.OVERLOADED || code == ErrorCode.HANDLER_FAILED);
     return (kept ? code : ErrorCode.STREAM_RESET).failure(reset.reason());
   }
 

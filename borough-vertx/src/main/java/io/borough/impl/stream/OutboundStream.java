@@ -2,6 +2,7 @@ package io.borough.impl.stream;
 
 import io.borough.error.BoroughException;
 import io.vertx.core.Future;
+import java.util.function.UnaryOperator;
 
 /** The sending end of a stream. Any thread. */
 public interface OutboundStream {
@@ -38,4 +39,11 @@ public interface OutboundStream {
 
   /** Fails the stream as a failure of its source does: after the bytes so far, unless it has ended. Thread: any. */
   void failAfterSent(BoroughException cause);
+
+  /**
+   * Replaces the failure that both ends get when the source fails. Called before the reader knows the stream.
+   *
+   * @param mapper gets the source's own {@code HandlerException}, or a {@code STREAM_RESET} whose cause is the source's
+   */
+  void mapSourceFailure(UnaryOperator<BoroughException> mapper);
 }

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 
 import io.borough.ChangeOptions;
 import io.borough.Channel;
+import io.borough.Exchange;
 import io.borough.ItemStream;
 import io.borough.Partition;
 import io.borough.Payload;
@@ -14,6 +15,7 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.request.ExchangeUpload;
 import io.borough.impl.flow.ForeignStream;
 import io.borough.impl.payload.JsonLines;
 import io.borough.options.ActorOptions;
@@ -39,8 +41,10 @@ import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -117,6 +121,8 @@ final class StreamCases {
     await(node.borough().deployService("store", Store.class, StoreActor::new, new ActorOptions()));
     node.serve("digits", request -> Future.succeededFuture(
         Payload.of(null).stream("body", digits(request.payload().body() == null ? null : FAILURE))));
+    node.serve("echo", request -> Future.succeededFuture(
+        Payload.of(null).stream("body", request.payload().stream("body"))));
   }
 
   Context context() {
@@ -142,6 +148,10 @@ final class StreamCases {
         of("RequestBodyStream", Ending.END, () -> new RequestBodyStream(context, null, BYTES, Ticker.SYSTEM)),
         of("HeldBody", Ending.END, () -> new HeldBody(context, null, BYTES, Ticker.SYSTEM)),
         of("ClientBytes", Ending.END, this::clientBytes),
+        of("ExchangeUpload", Ending.END, () -> {
+          Queue<Buffer> lines = new ArrayDeque<>(List.of(BYTES));
+          return new ExchangeUpload(context, lines::poll, lines::isEmpty);
+        }),
         new ReadCase("BlobReader", Ending.END, COUNT,
             reader -> partition("blob").getBlob(BYTES).compose(reader::apply)),
         new ReadCase("TurnScan", Ending.END, COUNT, reader -> {
@@ -168,6 +178,11 @@ final class StreamCases {
           numbers.get().pipeTo(channel);
           return channel.reader();
         }),
+        of("ExchangeStream", ending, () -> {
+          Exchange<Integer, Integer> exchange = node.borough().exchange("echo", Integer.class, Integer.class);
+          numbers.get().pipeTo(exchange);
+          return exchange;
+        }),
         new ReadCase("JsonLines$Writer", ending, 2 * COUNT,
             reader -> reader.apply(JsonLines.write(new ForeignStream<>(numbers.get()), Integer.class))),
         new ReadCase("MessageInboundStream", ending, COUNT, reader -> node.borough()
@@ -184,6 +199,7 @@ final class StreamCases {
         new WriteCase("OrderedWriter", true,
             () -> afterAWrite(node.borough().sink(Store.class, "store", Store::refuse))),
         new WriteCase("OrderedSender", true, () -> afterAWrite(node.borough().sender("nobody"))),
+        new WriteCase("ExchangeStream", true, () -> afterAWrite(exchangeWithNobody())),
         new WriteCase("ResponseWriteStream", false,
             () -> resetExchange().map(exchange -> new ResponseWriteStream(exchange, "text/plain", null))));
   }
@@ -223,6 +239,12 @@ final class StreamCases {
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  @SuppressWarnings("unchecked") // an exchange of any items takes buffers too, as texts of JSON
+  private WriteStream<Buffer> exchangeWithNobody() {
+    WriteStream<?> exchange = node.borough().exchange("nobody", Object.class, Integer.class);
+    return (WriteStream<Buffer>) exchange;
   }
 
   private static Future<WriteStream<Buffer>> afterAWrite(WriteStream<Buffer> stream) {

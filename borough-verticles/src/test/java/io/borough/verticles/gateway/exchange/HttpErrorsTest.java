@@ -27,7 +27,7 @@ class HttpErrorsTest {
       "LEADERSHIP_LOST,504", "CONNECTION_LOST,504", "INTERNAL,504", "PARTITION_NOT_EMPTY,409",
       "NO_SUCH_VIEW,404", "VIEW_NAME_TAKEN,409", "VIEW_BEHIND,503",
       "COMPACTED,410", "ERASED,410", "INVALID_CURSOR,400",
-      "IMPORT_INCOMPLETE,500", "UNREADABLE_REPLY,500"})
+      "IMPORT_INCOMPLETE,500", "UNREADABLE_REPLY,500", "ANSWER_MISMATCH,500"})
   void aCodeHasItsStatus(ErrorCode code, int status) {
     assertThat(code.httpStatus()).isEqualTo(status);
   }

@@ -8,6 +8,7 @@ import io.borough.Change;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Cron;
+import io.borough.Exchange;
 import io.borough.Partition;
 import io.borough.PartitionSender;
 import io.borough.Payload;
@@ -99,6 +100,7 @@ final class FeatureCalls {
       sweep(names);
     }
     streamThroughAService();
+    exchange();
     erase();
     schedule();
     callAsSomebody();
@@ -204,6 +206,14 @@ final class FeatureCalls {
         assertThat(all).isEqualTo("abc");
       });
     }
+  }
+
+  /** An exchange needs nothing new of its leader, whose handler sends the items back. */
+  private void exchange() {
+    Exchange<String, String> echo = client.exchange("exchanged-" + round, String.class, String.class, PATIENT);
+    await(new ListStream<>(List.of("a", "b", "c"), null).pipeTo(echo));
+    List<String> answers = await(echo.collect(Collectors.toList()));
+    assertThat(answers).containsExactly("a", "b", "c");
   }
 
   /** Begins an erasure, which a cluster below its level refuses. Its purge may take a minute, and is not awaited. */

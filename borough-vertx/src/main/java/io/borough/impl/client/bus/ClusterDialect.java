@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.payload.ExchangeHeader;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.borough.options.RequestOptions;
@@ -55,6 +56,7 @@ record ClusterDialect(BusHost host) implements Dialect {
     if (headers.getAll(BusTypes.CALL).stream().anyMatch(value -> BusTypes.marksAddress(BusTypes.CALL, value))) {
       headers.remove(BusTypes.CALL);
     }
+    headers.remove(ExchangeHeader.NAME);
     return request;
   }
 

@@ -121,6 +121,17 @@ public enum RetryPolicy {
             && code != ErrorCode.WOULD_DEADLOCK; // withdrawn from a queue, before the stored reply was looked up
   }
 
+  /**
+   * Returns whether a failure is one of the cluster, after which an exchange sends its items again. Any other failure,
+   * of a request or of its handler, ends the exchange.
+   */
+  public static boolean breaksExchange(Throwable failure) {
+    return BoroughException.unwrap(failure) instanceof BoroughException known && switch (known.code()) {
+      case TIMEOUT, CONNECTION_LOST, LEADERSHIP_LOST -> true;
+      default -> known instanceof UnavailableException;
+    };
+  }
+
   /** Returns whether a failure leaves the outcome of a write unknown. */
   static boolean isUnknown(BoroughException failure) {
     return failure instanceof UnknownOutcomeException;

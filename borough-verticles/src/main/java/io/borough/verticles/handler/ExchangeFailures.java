@@ -1,0 +1,45 @@
+package io.borough.verticles.handler;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.HandlerException;
+import io.borough.impl.client.routing.RetryPolicy;
+
+/**
+ * Tells the caller of an exchange whether its handler has failed by itself, or has only passed on a failure of the
+ * cluster. The first ends the exchange, and the second is a break.
+ *
+ * <p>Thread: any.
+ */
+final class ExchangeFailures {
+  private ExchangeFailures() {}
+
+  /**
+   * Returns whether a handler's failure is a break. An undeployment cancels the handler's timers and closes its
+   * clients, so what fails during one is a break whatever its type.
+   */
+  static boolean isBreak(OpenRequest request, Throwable cause) {
+    return RetryPolicy.breaksExchange(cause) || request.instance().isUndeployed();
+  }
+
+  /** Fails a request by a break before its reply. The router does not repeat that code, and the exchange does. */
+  static void reset(OpenRequest request, Throwable cause) {
+    BoroughException reset = ErrorCode.STREAM_RESET.failure("the handler has met " + cause, cause);
+    request.report(reset);
+    request.inbound().fail(reset);
+    request.streams().abandon();
+  }
+
+  /** Has the streams of a reply fail with {@code HANDLER_FAILED} when their sources fail by anything but a break. */
+  static void nameOwn(OpenRequest request, HandlerFailureLog log) {
+    request.streams().sent().forEach(stream -> stream.mapSourceFailure(reset -> {
+      Throwable cause = BoroughException.unwrap(reset.getCause());
+      if (reset instanceof HandlerException || isBreak(request, cause)) {
+        return reset;
+      }
+      log.failed(request, cause);
+      return ErrorCode.HANDLER_FAILED.failure(Failures.messageOf(cause), cause);
+    }));
+  }
+}

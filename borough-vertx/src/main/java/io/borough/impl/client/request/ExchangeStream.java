@@ -1,0 +1,466 @@
+package io.borough.impl.client.request;
+
+import static io.borough.impl.invariant.Invariants.broken;
+
+import io.borough.Exchange;
+import io.borough.ItemStream;
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.Backoff;
+import io.borough.impl.async.Environment;
+import io.borough.impl.async.Scheduler;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.flow.PullStream;
+import io.borough.impl.flow.Sources;
+import io.borough.impl.payload.ExchangeHeader;
+import io.borough.impl.payload.JsonLines;
+import io.borough.impl.payload.RawLine;
+import io.borough.impl.topology.NodeId;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Closeable;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.streams.ReadStream;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * An exchange. It has one request at a time, and makes one only when an item is unanswered and its answer has room.
+ *
+ * <p>Answers are read ahead of the reader, as far as the bounds of a full write queue. So a write completes although
+ * its writer reads only afterwards.
+ *
+ * <p>Thread: the context on which it was made owns the state, except {@link #items}; methods may be called from any.
+ */
+final class ExchangeStream<I, A> extends PullStream<A, Exchange<I, A>> implements Exchange<I, A>, Closeable {
+  /** While the exchange waits, it looks for a new leader at this interval, because the former one may hang. */
+  static final long CHECK_MS = 100;
+
+  private static final Backoff BACKOFF = new Backoff(20, 400);
+  private static final String STREAM = "body";
+
+  private final Context context;
+  private final Scheduler scheduler;
+  private final Environment environment;
+  private final Target target;
+  private final Class<I> itemType;
+  private final Class<A> answerType;
+  private final String id;
+  private final UnansweredItems items = new UnansweredItems();
+  private final Promise<Void> outcome = Promise.promise();
+  private final AtomicBoolean waking = new AtomicBoolean();
+
+  private final Queue<Answer<A>> answers = new ArrayDeque<>();
+  private long answerBytes;
+  private Attempt attempt; // null between two requests
+  private boolean replied; // a handler has replied to some request
+  private boolean backingOff;
+  private int breaks; // since the last answer
+  private Throwable lastBreak; // since the last answer, or null
+  private boolean checking;
+  private long silentMs; // counted in checks, so that a pause of this process does not use the timeout up
+  private long unreadMs;
+
+  /** The partition of an exchange. Thread: the exchange's context. */
+  interface Target {
+    String partition();
+
+    /** Returns for how long the exchange waits for an answer. */
+    long timeoutMs();
+
+    Future<Payload> request(Payload payload);
+
+    /** Returns the node that leads the partition as far as this node knows, or null. */
+    NodeId leader();
+  }
+
+  private record Answer<A>(A value, int bytes) {}
+
+  ExchangeStream(Context context, Scheduler scheduler, Environment environment, Target target, Class<I> itemType,
+      Class<A> answerType) {
+    super(context);
+    this.context = context;
+    this.scheduler = scheduler;
+    this.environment = environment;
+    this.target = target;
+    this.itemType = itemType;
+    this.answerType = answerType;
+    this.id = environment.uuid().toString();
+  }
+
+  /** Completes when the exchange makes no further request. */
+  Future<Void> outcome() {
+    return outcome.future();
+  }
+
+  /** Fails the exchange. Thread: any. */
+  void failLater(BoroughException cause) {
+    if (!runLater(() -> finish(cause))) {
+      finish(cause);
+    }
+  }
+
+  // The writer, on any thread
+
+  @Override
+  public Future<Void> write(I item) {
+    Promise<Void> written = Promise.promise();
+    try {
+      items.add(JsonLines.line(item, itemType), written);
+    } catch (Throwable e) { // also whatever the item's own code throws
+      BoroughException refusal = Failures.received(Failures.of(e));
+      items.refuse(refusal);
+      written.fail(refusal);
+    }
+    wake();
+    return forCaller(written.future());
+  }
+
+  @Override
+  public Future<Void> end() {
+    items.end();
+    wake();
+    return forCaller(outcome.future());
+  }
+
+  @Override
+  public Future<Void> end(I last) {
+    write(last); // its failure is that of the end
+    return end();
+  }
+
+  @Override
+  public Future<Void> writeAll(ReadStream<I> source) {
+    Future<Void> piped = source.pipe().endOnFailure(false).to(this).onFailure(cause -> {
+      items.refuse(Failures.of(cause));
+      wake();
+    });
+    Future<Void> both = Future.all(piped, outcome.future()).mapEmpty(); // a pipe notices a failure only when it writes
+    return forCaller(both.onFailure(cause -> Sources.release(source, cause)));
+  }
+
+  @Override
+  public boolean writeQueueFull() {
+    return items.writeQueueFull();
+  }
+
+  @Override
+  public Exchange<I, A> setWriteQueueMaxSize(int maxSize) {
+    if (maxSize < 1) {
+      throw new IllegalArgumentException("maxSize: " + maxSize + " is less than 1");
+    }
+    items.setFullItems(maxSize);
+    wake();
+    return this;
+  }
+
+  @Override
+  public Exchange<I, A> drainHandler(Handler<Void> handler) {
+    items.setDrainHandler(handler);
+    wake();
+    return this;
+  }
+
+  /** Acts in a later task, so that the writes of the present one share a frame. */
+  private void wake() {
+    if (waking.compareAndSet(false, true) && !runLater(this::act)) {
+      finish(ErrorCode.STOPPED.failure("the context of " + name() + " has ended"));
+    }
+  }
+
+  // The exchange's context
+
+  private void act() {
+    waking.set(false);
+    if (!isOver()) {
+      proceed();
+    }
+    Handler<Void> drain = items.takeDrain();
+    if (drain != null) {
+      callLater(context, drain, null);
+    }
+    deliver(); // last, because on a virtual thread the reader may wait
+  }
+
+  private void proceed() {
+    BoroughException refusal = items.refusal(); // both before the size: no item follows a refusal or the end
+    boolean ended = items.hasEnded();
+    boolean answered = items.size() == 0;
+    if (answered && (refusal != null || ended && attempt == null)) {
+      finish(refusal);
+      return;
+    }
+    if (attempt != null) {
+      attempt.proceed();
+    } else if (!answered && hasRoom() && !backingOff) {
+      attempt = new Attempt();
+      attempt.send();
+    }
+    checkLater();
+  }
+
+  private boolean isOver() {
+    return outcome.future().isComplete();
+  }
+
+  private boolean hasRoom() {
+    return answers.size() < UnansweredItems.FULL_ITEMS && answerBytes < UnansweredItems.FULL_BYTES;
+  }
+
+  private boolean awaitsHandler() {
+    return hasRoom() && (items.size() > 0 || items.hasEnded());
+  }
+
+  private boolean lacksReader() {
+    return !answers.isEmpty() && !hasHandler() && demand() > 0;
+  }
+
+  private void checkLater() {
+    if (!checking && !isOver() && (awaitsHandler() || lacksReader())) {
+      checking = true;
+      scheduler.after(CHECK_MS, this::check);
+    }
+  }
+
+  private void check() {
+    checking = false;
+    silentMs = awaitsHandler() ? silentMs + CHECK_MS : 0;
+    unreadMs = lacksReader() ? unreadMs + CHECK_MS : 0;
+    long limitMs = target.timeoutMs() + CHECK_MS; // the wait has begun between two checks
+    if (unreadMs >= limitMs) {
+      finish(Failures.received(ErrorCode.INVALID_ARGUMENT.failure("nobody has read the answers of " + name() + " for "
+          + target.timeoutMs() + " ms: set its handler, even if that ignores them")));
+    } else if (silentMs >= limitMs) {
+      finish(timeout());
+    } else if (attempt != null && silentMs > 0) {
+      attempt.checkLeader();
+    }
+    checkLater();
+  }
+
+  private BoroughException timeout() {
+    String missing = items.size() > 0 ? " has had no answer to item " + items.firstNumber() + " for "
+        : " has all its answers, but the handler has not ended its reply within ";
+    return ErrorCode.TIMEOUT.failure(name() + missing + target.timeoutMs() + " ms"
+        + (lastBreak == null ? "" : "; the last failure was " + lastBreak), lastBreak);
+  }
+
+  private void failed(Throwable cause) {
+    BoroughException failure = Failures.of(cause);
+    boolean redeploys = replied && failure.code() == ErrorCode.NO_HANDLER;
+    if (!redeploys && !RetryPolicy.breaksExchange(failure)) {
+      finish(failure);
+      return;
+    }
+    leaveAttempt(failure);
+    if (items.size() > 0) {
+      lastBreak = failure;
+      if (breaks++ > 0) {
+        backingOff = true;
+        scheduler.after(1 + environment.random().nextLong(BACKOFF.delayMs(breaks - 2)), () -> {
+          backingOff = false;
+          wake();
+        });
+      }
+    }
+    wake();
+  }
+
+  private void leaveAttempt(BoroughException cause) {
+    Attempt left = attempt;
+    attempt = null; // first: its streams may call their handlers while they are released
+    if (left != null) {
+      left.release(cause);
+    }
+    items.rewind();
+  }
+
+  /** Ends the exchange with a failure, or with null when every item is answered. The reader gets that end last. */
+  private void finish(BoroughException failure) {
+    if (isOver()) {
+      return;
+    }
+    if (failure == null) {
+      assert attempt == null && items.size() == 0 || broken("an exchange ends with a request or an unanswered item");
+      outcome.tryComplete();
+    } else {
+      leaveAttempt(failure);
+      items.drop(failure).forEach(written -> written.fail(failure));
+      if (lacksReader() && (hasExceptionHandler() || unreadMs >= target.timeoutMs())) {
+        answers.clear(); // the failure would wait behind them for ever
+      }
+      outcome.tryFail(failure);
+    }
+    wake();
+  }
+
+  private String name() {
+    return "the exchange with partition " + target.partition();
+  }
+
+  // The reader
+
+  @Override
+  protected A poll() {
+    Answer<A> answer = answers.poll();
+    if (answer == null) {
+      return null;
+    }
+    answerBytes -= answer.bytes();
+    unreadMs = 0;
+    wake();
+    return answer.value();
+  }
+
+  @Override
+  protected void advance() {
+    if (!isOver()) {
+      checkLater();
+    } else if (answers.isEmpty() && outcome.future().failed()) {
+      emitFailureOrReport(outcome.future().cause());
+    } else if (answers.isEmpty()) {
+      emitEnd();
+    }
+  }
+
+  @Override
+  protected void aborted(BoroughException cause) {
+    answers.clear();
+    finish(cause);
+  }
+
+  @Override
+  protected void readerLeft() {
+    closed();
+  }
+
+  @Override
+  protected void readerDetached() {
+    closed();
+  }
+
+  /** Called when the context's verticle is undeployed. */
+  @Override
+  public void close(Completable<Void> completion) {
+    BoroughException cause = ErrorCode.STOPPED.failure("the verticle of " + name() + " was undeployed");
+    if (!run(() -> stop(cause))) {
+      finish(cause);
+    }
+    completion.succeed();
+  }
+
+  /** One request. Its events count only while it is the exchange's {@link #attempt}. */
+  private final class Attempt {
+    private final ExchangeUpload upload = new ExchangeUpload(context, items::nextLines, items::isAllSent);
+    private ItemStream<RawLine> reply; // null until the handler has replied
+    private NodeId leader; // null while none is known
+
+    void send() {
+      Payload payload = Payload.of(null).stream(STREAM, upload);
+      payload.headers().set(HttpHeaders.CONTENT_TYPE, JsonLines.CONTENT_TYPE)
+          .set(ExchangeHeader.NAME, ExchangeHeader.valueOf(new Position(id, items.firstNumber())));
+      leader = target.leader();
+      // The reply's stream decides whether this is a break: it may have the handler's own failure, after some answers.
+      payload.sent(STREAM).onFailure(cause -> ifPresent(() -> lastBreak = cause));
+      Future.succeededFuture(payload).compose(target::request).onComplete(result -> run(() -> replied(result)));
+    }
+
+    private void replied(AsyncResult<Payload> result) {
+      if (result.failed()) {
+        ifPresent(() -> failed(result.cause()));
+        return;
+      }
+      Payload payload = result.result();
+      payload.streamNames().stream().filter(name -> attempt != this || !name.equals(STREAM)).forEach(name ->
+          Sources.release(payload.stream(name), ErrorCode.STREAM_RESET.failure("the exchange does not read it")));
+      ifPresent(() -> read(payload));
+    }
+
+    private void read(Payload payload) {
+      replied = true;
+      leader = target.leader();
+      if (payload.stream(STREAM) == null) {
+        finish(mismatch("has replied without the stream \"" + STREAM + "\""));
+        return;
+      }
+      reply = payload.items(STREAM, RawLine.class);
+      reply.exceptionHandler(cause -> ifPresent(() -> failed(cause))).endHandler(end -> ifPresent(this::ended));
+      reply.handler(line -> ifPresent(() -> take(line)));
+    }
+
+    private void ifPresent(Runnable task) {
+      run(() -> {
+        if (attempt == this) {
+          task.run();
+        }
+      });
+    }
+
+    private void take(RawLine line) {
+      if (!items.expectsAnswer()) {
+        finish(mismatch("has sent more answers than the " + (items.firstNumber() - 1) + " items that it was given"));
+        return;
+      }
+      try {
+        answers.add(new Answer<>(JsonLines.item(line.bytes(), answerType), line.bytes().length()));
+      } catch (RuntimeException e) { // also whatever the constructor of the answer's class throws
+        finish(ErrorCode.UNREADABLE_REPLY.failure(
+            "answer " + items.firstNumber() + " of " + name() + " cannot be read: " + Failures.messageOf(e), e));
+        return;
+      }
+      answerBytes += line.bytes().length();
+      silentMs = 0;
+      breaks = 0;
+      lastBreak = null;
+      if (!hasRoom()) {
+        reply.pause();
+      }
+      wake();
+      items.answer().complete();
+    }
+
+    private void ended() {
+      if (items.size() > 0) {
+        finish(mismatch("has ended its reply without an answer to item " + items.firstNumber()));
+        return;
+      }
+      leaveAttempt(ErrorCode.STREAM_RESET.failure("the handler has ended its reply"));
+      wake();
+    }
+
+    private BoroughException mismatch(String what) {
+      return ErrorCode.ANSWER_MISMATCH.failure("the handler of partition " + target.partition() + " " + what
+          + "; an exchange needs one answer for each item");
+    }
+
+    void proceed() {
+      upload.flush();
+      if (attempt == this && reply != null && hasRoom()) {
+        reply.resume();
+      }
+    }
+
+    void checkLeader() {
+      NodeId now = target.leader();
+      if (leader == null) {
+        leader = now;
+      } else if (now != null && !now.equals(leader)) {
+        failed(ErrorCode.NOT_LEADER.failure("node " + leader + " has lost partition " + target.partition()));
+      }
+    }
+
+    void release(BoroughException cause) {
+      upload.fail(ErrorCode.STREAM_RESET.failure("the exchange has given this request up: " + cause.getMessage()));
+      if (reply != null) {
+        reply.close();
+      }
+    }
+  }
+}
