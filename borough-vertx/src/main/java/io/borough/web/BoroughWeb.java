@@ -56,6 +56,7 @@ public final class BoroughWeb {
   private static final String REQUEST_ID = "Idempotency-Key";
   private static final String UPLOAD_LIMIT = "borough.uploadLimit"; // in the data of a routing context
   private static final long STREAM_TIMEOUT_MS = 60_000; // as long as proxies usually wait
+  private static final long EXCHANGE_TIMEOUT_MS = 30_000; // as that of Borough.exchange
 
   private BoroughWeb() {}
 
@@ -382,6 +383,38 @@ public final class BoroughWeb {
    */
   public static Handler<RoutingContext> uploadSocketHandler(Borough borough, String partition, RequestOptions options) {
     return callHandler(borough, partition, options, SocketRoute::serveUpload);
+  }
+
+  /**
+   * Returns a handler that connects a WebSocket with an {@link io.borough.Exchange}, so that the socket stays open when
+   * the partition's leader moves, stops or dies; otherwise as {@link #socketHandler(Borough, String)}.
+   *
+   * <pre>{@code
+   * router.get("/logs/:camera/socket").handler(BoroughWeb.exchangeHandler(borough, "log/:camera"));
+   * }</pre>
+   *
+   * <p>Each text message is one item, and each answer is one text message. The socket closes with 4504 when an answer
+   * is awaited for 30 seconds. A binary or blank message closes it with 4400, after the answers to the earlier ones.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @return a handler for a GET route
+   */
+  public static Handler<RoutingContext> exchangeHandler(Borough borough, String partition) {
+    return exchangeHandler(borough, partition, new RequestOptions().setTimeoutMs(EXCHANGE_TIMEOUT_MS));
+  }
+
+  /**
+   * Does what {@link #exchangeHandler(Borough, String)} does, with another timeout or further headers.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @param options of every exchange; are copied
+   * @return a handler for a GET route
+   * @throws IllegalArgumentException when the options have an id or a principal, or are those of a read
+   */
+  public static Handler<RoutingContext> exchangeHandler(Borough borough, String partition, RequestOptions options) {
+    return callHandler(borough, partition, options, SocketRoute::serveExchange);
   }
 
   /**

@@ -1,11 +1,14 @@
 package io.borough.impl.http;
 
 import io.borough.Borough;
+import io.borough.Exchange;
 import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
 import io.borough.impl.flow.Sources;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.payload.JsonLines;
+import io.borough.impl.payload.RawLine;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -23,6 +26,7 @@ public final class HandlerCall {
   private final String partition;
   private final RequestOptions options;
   private final Payload payload = Payload.of(null);
+  private Future<Void> exchanged; // null unless the call is an exchange
 
   /**
    * What a route sends of a reply.
@@ -73,9 +77,19 @@ public final class HandlerCall {
     });
   }
 
-  /** Completes when the handler has read the request's stream to its end. */
+  /** Sends lines as the items of an exchange, whose answers are the reply's lines. Otherwise as {@link #send}. */
+  Future<Reply> exchange(ReadStream<Buffer> lines) {
+    RequestOptions headed = new RequestOptions(options);
+    payload.headers().names().forEach(name -> headed.getHeaders().set(name, payload.headers().getAll(name)));
+    Exchange<RawLine, RawLine> exchange = borough.exchange(partition, RawLine.class, RawLine.class, headed);
+    exchanged = exchange.writeAll(payload.stream(STREAM, lines).items(STREAM, RawLine.class));
+    return Future.succeededFuture(new Reply(MultiMap.caseInsensitiveMultiMap(), JsonLines.CONTENT_TYPE,
+        JsonLines.write(exchange, RawLine.class), null, exchanged));
+  }
+
+  /** Completes when the handler has read the request's stream to its end, or has answered all items of the exchange. */
   Future<Void> sent() {
-    return payload.sent(STREAM);
+    return exchanged != null ? exchanged : payload.sent(STREAM);
   }
 
   private static String contentTypeOf(Payload reply) {

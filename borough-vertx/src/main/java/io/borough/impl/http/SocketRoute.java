@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 
 /**
  * Connects one WebSocket with the streams of a request to a partition's handler. Streams keep no boundaries, so a text
- * message is a line in both directions.
+ * message is a line in both directions. In an exchange it must be exactly one line, because the answers are counted.
  *
  * <p>Thread: the context of the socket's HTTP request.
  */
@@ -40,36 +40,45 @@ public final class SocketRoute {
   private final CloseFrameGuard guard;
   private final HandlerCall call;
   private final Set<Short> endCodes; // by which the client ends the request's stream normally
+  private final boolean exchanges; // the messages are the items of an exchange
   private final ClientBytes received;
   private final Promise<Void> over = Promise.promise();
   private boolean hasSent; // the client
   private boolean inMessage; // the client's last frame was not the final one of its message
   private boolean inText; // the client's present message
   private boolean lineEnded; // by the last byte of that message
+  private boolean blank; // that message so far, in an exchange
   private Buffer line = Buffer.buffer(); // of the reply, whose end has not arrived
   private Future<Void> lastWrite = Future.succeededFuture();
 
   private SocketRoute(Context context, ServerWebSocket socket, CloseFrameGuard guard, HandlerCall call,
-      Set<Short> endCodes) {
+      Set<Short> endCodes, boolean exchanges) {
     this.context = context;
     this.socket = socket;
     this.guard = guard;
     this.call = call;
     this.endCodes = endCodes;
+    this.exchanges = exchanges;
     this.received = new ClientBytes(context, () -> socket.fetch(1));
   }
 
   /** Accepts a WebSocket. Fails, or throws, with what the exchange has to answer instead. */
   public static Future<Void> serve(RouteExchange exchange, HandlerCall call) {
-    return accept(exchange, call, Set.of(NORMAL, GOING_AWAY));
+    return accept(exchange, call, Set.of(NORMAL, GOING_AWAY), false);
   }
 
   /** Does what {@link #serve} does, but takes the messages of a client that goes away for cut off. */
   public static Future<Void> serveUpload(RouteExchange exchange, HandlerCall call) {
-    return accept(exchange, call, Set.of(NORMAL));
+    return accept(exchange, call, Set.of(NORMAL), false);
   }
 
-  private static Future<Void> accept(RouteExchange exchange, HandlerCall call, Set<Short> endCodes) {
+  /** Does what {@link #serve} does, with an exchange in place of one request. */
+  public static Future<Void> serveExchange(RouteExchange exchange, HandlerCall call) {
+    return accept(exchange, call, Set.of(NORMAL, GOING_AWAY), true);
+  }
+
+  private static Future<Void> accept(RouteExchange exchange, HandlerCall call, Set<Short> endCodes,
+      boolean exchanges) {
     HttpServerRequest request = exchange.request();
     if (!request.canUpgradeToWebSocket()) {
       throw ErrorCode.INVALID_ARGUMENT.failure("this path takes only a WebSocket, over HTTP/1.1");
@@ -79,7 +88,7 @@ public final class SocketRoute {
     }
     CloseFrameGuard guard = CloseFrameGuard.of(request.connection());
     return request.toWebSocket()
-        .onSuccess(socket -> new SocketRoute(exchange.context(), socket, guard, call, endCodes).begin())
+        .onSuccess(socket -> new SocketRoute(exchange.context(), socket, guard, call, endCodes, exchanges).begin())
         .onFailure(refused -> NettyChannels.remove(request.connection(), guard)) // the client may ask again
         .mapEmpty();
   }
@@ -90,7 +99,7 @@ public final class SocketRoute {
     received.givenUp().onComplete(unread -> socket.resume()); // a paused socket would not see the client's close
     over.future().onComplete(ended -> received.fail(StreamCopy.clientLeft()));
     guard.serverClosed().onComplete(closed -> CallerContext.runLater(context, over::tryComplete));
-    Contexts.succeeded(context, received).compose(call::send)
+    Contexts.succeeded(context, received).compose(exchanges ? call::exchange : call::send)
         .compose(reply -> send(reply).compose(sent -> reply.uploaded()))
         .onSuccess(done -> closeNormally())
         .onFailure(cause -> close(Failures.of(cause)));
@@ -108,10 +117,30 @@ public final class SocketRoute {
       hasSent = true;
       inMessage = !frame.isFinal();
       inText = frame.isContinuation() ? inText : frame.isText();
+      if (exchanges) {
+        receiveItem(frame);
+        return;
+      }
       lineEnded = bytes.length() == 0 ? lineEnded && frame.isContinuation()
           : bytes.getByte(bytes.length() - 1) == LINE_END;
       received.add(inText && frame.isFinal() && !lineEnded
           ? Buffer.buffer(bytes.length() + 1).appendBuffer(bytes).appendByte(LINE_END) : bytes);
+    }
+  }
+
+  /** A line feed becomes a carriage return, which JSON allows and forbids in the same places, and ends no line. */
+  private void receiveItem(WebSocketFrame frame) {
+    byte[] bytes = frame.binaryData().getBytes();
+    blank |= !frame.isContinuation();
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = bytes[i] == LINE_END ? (byte) '\r' : bytes[i];
+      blank &= bytes[i] == ' ' || bytes[i] == '\t' || bytes[i] == '\r';
+    }
+    if (!inText || blank && frame.isFinal()) {
+      received.fail(ErrorCode.INVALID_ARGUMENT.failure(
+          "each message of an exchange is one item as text, and this one is " + (inText ? "blank" : "binary")));
+    } else {
+      received.add(frame.isFinal() ? Buffer.buffer(bytes).appendByte(LINE_END) : Buffer.buffer(bytes));
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Channel;
+import io.borough.Exchange;
 import io.borough.Payload;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
@@ -71,11 +72,10 @@ class MediaNodeTest {
   void everyLineOfAStreamThatEndsIsAcknowledged(Vertx vertx) {
     Borough borough = Borough.shared(vertx);
     // snippet: logbook-call
-    Channel<Line> lines = Channel.create();
-    Future<List<Ack>> acks = borough.request("log/door", Payload.of(null).items("body", Line.class, lines.reader()))
-        .compose(reply -> reply.items("body", Ack.class).collect(Collectors.toList()));
-    lines.write(new Line(1, "opened"));
-    lines.end(new Line(2, "closed"));
+    Exchange<Line, Ack> log = borough.exchange("log/door", Line.class, Ack.class);
+    Future<List<Ack>> acks = log.collect(Collectors.toList());
+    log.write(new Line(1, "opened"));
+    log.end(new Line(2, "closed"));
     // end
     assertThat(await(acks)).containsExactly(new Ack(1), new Ack(2));
   }
