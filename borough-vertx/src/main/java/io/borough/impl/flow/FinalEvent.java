@@ -17,6 +17,7 @@ public final class FinalEvent<T> {
   private final Context context;
   private Handler<T> handler;
   private T event;
+  private boolean happened;
   private boolean unheard; // it has happened, and no handler was called
 
   /**
@@ -44,12 +45,17 @@ public final class FinalEvent<T> {
     return handler != null;
   }
 
+  synchronized boolean hasHappened() {
+    return happened;
+  }
+
   /** Calls the handler, now or when it is set. Returns whether there is one. */
   public boolean happen(T now) {
     Handler<T> listener;
     synchronized (this) {
       listener = handler;
       event = now;
+      happened = true;
       unheard = listener == null;
     }
     if (listener != null) {

@@ -1,5 +1,8 @@
 package io.borough.impl.flow;
 
+import static io.borough.impl.invariant.Invariants.broken;
+import static io.borough.impl.invariant.Invariants.onThreadOf;
+
 import io.borough.ItemStream;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -148,6 +151,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
 
   /** Delivers what is ready and wanted, and then calls {@link #advance}. */
   protected final void deliver() {
+    assert context == null || onThreadOf(context);
     if (delivering) { // called by the handler or by a source that answers at once: the loop below goes on
       changed = true;
       return;
@@ -188,6 +192,8 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   }
 
   private void handOver(T element, Handler<T> reader) {
+    assert isUnreported("an element");
+    assert !exhausted || broken("a stream delivers an element after its last one");
     if (!hadElement) {
       hadElement = true;
     }
@@ -204,6 +210,18 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     }
   }
 
+  /** Checks that the reader has got neither the end nor a failure. */
+  private boolean isUnreported(String next) {
+    assert !end.hasHappened() || broken(next + " follows the end of a stream");
+    assert !failure.hasHappened() || broken(next + " follows the failure of a stream");
+    return true;
+  }
+
+  private boolean reportFailure(Throwable cause) {
+    assert isUnreported("a failure");
+    return failure.happen(cause);
+  }
+
   /** Returns what the application's code has thrown. Only a rejection that it has made itself says nothing was done. */
   static BoroughException failureOf(Throwable thrown) {
     BoroughException failure = Failures.of(thrown);
@@ -214,7 +232,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     boolean wasDone = done;
     done = true;
     aborted(cause);
-    if (wasDone || !failure.happen(cause)) {
+    if (wasDone || !reportFailure(cause)) {
       reportUnhandled(cause);
     }
   }
@@ -251,6 +269,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     exhausted = true;
     if (!done && (published || !busy || demand.get() > 0)) {
       done = true;
+      assert isUnreported("the end");
       end.happen(null);
     }
   }
@@ -259,7 +278,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   protected final void emitFailure(Throwable cause) {
     if (!done) {
       done = true;
-      failure.happen(cause);
+      reportFailure(cause);
     }
   }
 
@@ -270,7 +289,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   protected final void emitFailureOrReport(Throwable cause) {
     if (!done) {
       done = true;
-      if (!failure.happen(cause) && !flowsUnread()) {
+      if (!reportFailure(cause) && !flowsUnread()) {
         reportUnhandled(cause);
       }
     }

@@ -1,5 +1,7 @@
 package io.borough.impl.stream;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 /**
  * The reader's side of a stream's credit: how much the writer may send.
  *
@@ -13,23 +15,40 @@ final class CreditWindow {
 
   /** Returns the total to grant at the beginning. */
   long open(long windowBytes) {
+    assert granted == 0 || broken("a window is opened twice");
     granted = windowBytes;
     return granted;
   }
 
-  /** Counts a received frame; returns false when the writer had no credit for it. */
+  /** Counts a received frame, or returns false when the writer had no credit for it. */
   boolean receive(int bytes) {
+    if (received + SendCredit.cost(bytes) > granted) {
+      return false;
+    }
     received += SendCredit.cost(bytes);
-    return received <= granted;
+    return true;
+  }
+
+  /** Returns the cost of the frames that were received, and neither consumed nor discarded. */
+  long held() {
+    return received - consumed;
+  }
+
+  /** Counts a frame that is not held any more, and grants nothing for it. */
+  void discard(int bytes) {
+    consumed += SendCredit.cost(bytes);
+    assert consumed <= received && received <= granted
+        || broken("a window has consumed " + consumed + " of " + received + " received and " + granted + " granted");
   }
 
   /** Counts a consumed frame; returns the total to grant now, or -1 when the change is too small for a message. */
   long consume(int bytes, long windowBytes) {
-    consumed += SendCredit.cost(bytes);
+    discard(bytes);
     long next = consumed + windowBytes;
     if (next - granted < windowBytes / 2) {
       return -1;
     }
+    assert next >= granted || broken("a grant falls from " + granted + " to " + next);
     granted = next;
     return granted;
   }

@@ -1,11 +1,15 @@
 package io.borough.impl.stream;
 
+import static io.borough.impl.invariant.Invariants.MAX_ITEMS;
+import static io.borough.impl.invariant.Invariants.onThreadOf;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.flow.PullStream;
+import io.borough.impl.invariant.Invariants;
 import io.borough.impl.message.StreamMessages.StreamCredit;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
@@ -44,13 +48,17 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   private volatile long askedNanos; // when the reader last began or ceased to ask for something
 
   private final CreditWindow window = new CreditWindow();
-  private final Queue<Buffer> unread = new ArrayDeque<>(); // as many bytes as were granted
+  private final Queue<Received> unread = new ArrayDeque<>(); // as many bytes as were granted
+  private Received handled; // which the handler has now, or null
   private StreamHasher hasher; // null for none
   private long nextSeq;
   private boolean endSeen;
   private BoroughException failure;
   private boolean cutOff; // the failure is no fault, so the context is not told of it
   private long reportedNanos; // when the writer was last told of progress
+
+  /** A frame and the length with which it was counted: the application may append to the buffer. */
+  private record Received(Buffer bytes, int length) {}
 
   MessageInboundStream(MessageStreams streams, BusId peer, long streamId, Context context) {
     super(context);
@@ -242,23 +250,44 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   }
 
   private void take(long seq, Buffer bytes) {
+    assert onThreadOf(context);
     if (endSeen || failure != null || isDone() || abandoned) {
       return;
     }
+    int length = bytes.length();
     if (seq != nextSeq) {
       giveUp(ErrorCode.STREAM_BROKEN.failure("frame " + seq + " of the stream came instead of " + nextSeq));
-    } else if (!window.receive(bytes.length())) {
+    } else if (!window.receive(length)) {
       giveUp(ErrorCode.STREAM_BROKEN.failure("the writer sent more than it was granted"));
     } else {
       nextSeq++;
       progress();
-      streams.received(bytes.length());
-      unread.add(bytes);
+      streams.received(length);
+      unread.add(new Received(bytes, length));
+      assert checkUnread();
       deliver();
     }
   }
 
+  /** Compares the frames that this stream holds with the counts of its window and of its node. */
+  private boolean checkUnread() {
+    if (unread.size() <= MAX_ITEMS) {
+      long bytes = handled == null ? 0 : handled.length();
+      long cost = handled == null ? 0 : SendCredit.cost(handled.length());
+      for (Received frame : unread) {
+        bytes += frame.length();
+        cost += SendCredit.cost(frame.length());
+      }
+      assert cost == window.held()
+          || Invariants.broken("a stream holds frames for " + cost + ", its window " + window.held());
+      assert bytes <= streams.unreadBytes()
+          || Invariants.broken("a stream holds " + bytes + " bytes, more than its node counts");
+    }
+    return true;
+  }
+
   private void takeEnd(long frames) {
+    assert onThreadOf(context);
     if (endSeen || failure != null || isDone() || abandoned) {
       return;
     }
@@ -273,6 +302,8 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
 
   /** Hands over a failure after what came before it, for which the reader has as long as for an open stream. */
   private void fail(BoroughException cause) {
+    assert onThreadOf(context);
+    assert over.get() && !streams.has(this) || Invariants.broken("a stream fails for its reader while it is open");
     failure = cause;
     deliver();
     if (!unread.isEmpty()) {
@@ -293,17 +324,24 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     if (demand() == 1) {
       askedNanos = ticker.nanos();
     }
-    Buffer bytes = unread.poll();
     if (hasher != null) {
-      hasher.update(bytes);
+      hasher.update(unread.element().bytes());
     }
-    return bytes;
+    handled = unread.remove();
+    assert nextSeq > unread.size()
+        || Invariants.broken("a stream delivers more frames than the " + nextSeq + " that have come");
+    return handled.bytes();
   }
 
   @Override
   protected void delivered(Buffer bytes) {
-    streams.consumed(bytes.length());
-    long total = window.consume(bytes.length(), streams.windowBytes(peer));
+    int length = handled.length();
+    handled = null;
+    streams.consumed(length);
+    long total = window.consume(length, streams.windowBytes(peer));
+    assert checkUnread();
+    assert !isDone() || window.held() == 0
+        || Invariants.broken("a stream that is done holds frames for " + window.held());
     if (total >= 0 && !over.get() && !endSeen) {
       streams.sendMessage(peer, new StreamCredit(streamId, total));
       progress();
@@ -353,6 +391,8 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   }
 
   private void finish() {
+    assert window.held() == 0
+        || Invariants.broken("a stream ends before frames for " + window.held() + " were delivered");
     if (failure != null) {
       streams.letGo(this);
       if (cutOff) {
@@ -378,8 +418,13 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   }
 
   private void dropUnread() {
-    unread.forEach(bytes -> streams.consumed(bytes.length()));
+    assert onThreadOf(context);
+    for (Received frame : unread) {
+      streams.consumed(frame.length());
+      window.discard(frame.length());
+    }
     unread.clear();
+    assert checkUnread();
     streams.letGo(this);
   }
 

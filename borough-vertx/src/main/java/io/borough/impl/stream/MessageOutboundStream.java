@@ -1,5 +1,7 @@
 package io.borough.impl.stream;
 
+import static io.borough.impl.invariant.Invariants.onThreadOf;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
@@ -8,10 +10,12 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.flow.Reading;
 import io.borough.impl.flow.Releasable;
 import io.borough.impl.flow.Sources;
+import io.borough.impl.invariant.Invariants;
 import io.borough.impl.message.StreamMessages.StreamData;
 import io.borough.impl.message.StreamMessages.StreamEnd;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.wire.WireMessage;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
@@ -238,6 +242,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   // The stream's own context
 
   private void add(Buffer buffer) {
+    assert onThreadOf(context);
     if (state.get().hasEnded()) {
       return;
     }
@@ -255,6 +260,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   }
 
   private void sourceEnded() {
+    assert onThreadOf(context);
     sourceEnded = true;
     if (state.get() == State.FLOWING) { // before the first credit the reader may not exist yet
       send();
@@ -280,6 +286,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   }
 
   private void spend(long total) {
+    assert onThreadOf(context);
     boolean first = state.compareAndSet(State.WAITING, State.FLOWING);
     if (!first && state.get().hasEnded()) {
       return;
@@ -295,6 +302,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     }
     if (credit.isAllTaken() && endSent) {
       if (over()) {
+        assert isGone();
         ended.complete();
       }
       return;
@@ -312,10 +320,10 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     if (state.get().hasEnded()) {
       return; // the source was released, and must not be resumed
     }
-    while (!unsent.isEmpty() && credit.available() > 0) {
+    while (!endSent && !unsent.isEmpty() && credit.available() > 0) { // a faulty source may go on after its end
       Buffer frame = nextFrame((int) Math.min(streams.maxFrameBytes(), credit.available()));
       credit.spend(frame.length());
-      streams.sendMessage(peer, new StreamData(streamId, seq++, frame));
+      emit(new StreamData(streamId, seq++, frame));
       progress();
     }
     if (!unsent.isEmpty() || endSent) {
@@ -324,13 +332,25 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     if (sourceFailure != null) {
       giveUp(failureMapper.apply(sourceFailure));
     } else if (sourceEnded) {
-      endSent = true;
+      assert firstOffset == 0 || Invariants.broken("a stream ends within a buffer");
       progress();
-      streams.sendMessage(peer, new StreamEnd(streamId, seq));
+      emit(new StreamEnd(streamId, seq));
     } else if (paused && !examining && credit.available() > 0) {
       paused = false;
       callSource(source::resume);
     }
+  }
+
+  /** Sends a frame or the end. */
+  private void emit(WireMessage message) {
+    assert onThreadOf(context);
+    assert !endSent || Invariants.broken("a stream sends after its end");
+    assert state.get() != State.WAITING && !isUnused()
+        || Invariants.broken("a stream sends before its reader has asked");
+    assert credit.hasPaidFor(seq)
+        || Invariants.broken("a stream has sent " + seq + " frames, and has not paid for all");
+    endSent = message instanceof StreamEnd;
+    streams.sendMessage(peer, message);
   }
 
   /** Returns at most that many bytes: part of the first buffer, or the first buffer and those after it that fit. */
@@ -385,7 +405,15 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     Contexts.removeCloseHook(context, this);
   }
 
+  private boolean isGone() {
+    assert state.get().hasEnded() && !streams.has(this)
+        || Invariants.broken("a stream reports its end while it is open");
+    assert !ended.future().isComplete() || Invariants.broken("a stream ends twice for its sender");
+    return true;
+  }
+
   private void end(BoroughException failure) {
+    assert isGone();
     Runnable ending = () -> {
       if (!isUnused()) {
         release(failure);

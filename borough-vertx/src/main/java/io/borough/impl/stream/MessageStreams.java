@@ -1,5 +1,8 @@
 package io.borough.impl.stream;
 
+import static io.borough.impl.invariant.Invariants.broken;
+import static io.borough.impl.invariant.Invariants.onThreadOf;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -128,12 +131,13 @@ public final class MessageStreams implements StreamTransport {
     if (receiving.size() >= messenger.budget().maxBytes() / Math.min(MIN_WINDOW_BYTES, options.getWindowBytes())) {
       refusal = ByteBudget.exhausted(); // even the least windows of all would not fit
     }
+    receivingFrom.merge(peerBusId, 1, Integer::sum); // first, because another thread may remove the stream at once
     MessageInboundStream same = receiving.putIfAbsent(new Key(peerBusId, streamId), stream);
     if (same != null) {
       open.decrementAndGet();
+      uncount(peerBusId);
       throw new IllegalArgumentException("stream " + streamId + " of " + peerBusId + " is received already");
     }
-    receivingFrom.merge(peerBusId, 1, Integer::sum);
     watch(peerBusId);
     if (refusal != null || closed.get()) {
       stream.giveUp(refusal != null ? refusal : stopped());
@@ -157,7 +161,8 @@ public final class MessageStreams implements StreamTransport {
   }
 
   private void unwatch(BusId peer) {
-    open.decrementAndGet();
+    int left = open.decrementAndGet();
+    assert left >= 0 || broken("more streams have ended than were admitted");
     if (!peer.equals(messenger.busId())) {
       messenger.unwatch(peer);
     }
@@ -179,9 +184,22 @@ public final class MessageStreams implements StreamTransport {
 
   void remove(MessageInboundStream stream) {
     if (receiving.remove(new Key(stream.peer(), stream.streamId()), stream)) {
-      receivingFrom.computeIfPresent(stream.peer(), (peer, count) -> count == 1 ? null : Integer.valueOf(count - 1));
+      uncount(stream.peer());
       unwatch(stream.peer());
     }
+  }
+
+  private void uncount(BusId from) {
+    assert receivingFrom.containsKey(from) || broken("a stream ends that was not counted for its node");
+    receivingFrom.computeIfPresent(from, (peer, count) -> count == 1 ? null : Integer.valueOf(count - 1));
+  }
+
+  boolean has(MessageOutboundStream stream) {
+    return sending.get(new Key(stream.peer(), stream.streamId())) == stream;
+  }
+
+  boolean has(MessageInboundStream stream) {
+    return receiving.get(new Key(stream.peer(), stream.streamId())) == stream;
   }
 
   /**
@@ -224,7 +242,12 @@ public final class MessageStreams implements StreamTransport {
   }
 
   void consumed(int bytes) {
+    assert bytes <= unreadBytes() || broken(bytes + " bytes are consumed, more than the node counts as unread");
     unread.release(bytes);
+  }
+
+  long unreadBytes() {
+    return unread.reserved();
   }
 
   BoroughException contextGone() {
@@ -255,6 +278,7 @@ public final class MessageStreams implements StreamTransport {
   }
 
   private void toReader(BusId from, long streamId, Consumer<MessageInboundStream> action) {
+    assert onThreadOf(messenger.context()); // one thread keeps the frames in their order
     MessageInboundStream reader = receiving.get(new Key(from, streamId));
     if (reader != null) {
       action.accept(reader);

@@ -1,5 +1,7 @@
 package io.borough.impl.stream;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 /**
  * The writer's side of a stream's credit: how much it may send.
  *
@@ -42,6 +44,12 @@ final class SendCredit {
       throw new IllegalStateException(bytes + " bytes with a credit of " + available());
     }
     spent += cost(bytes);
+    assert spent <= granted || broken("a writer has spent " + spent + " of a credit of " + granted);
+  }
+
+  /** Returns whether enough was spent for so many frames. */
+  boolean hasPaidFor(long frames) {
+    return spent >= frames * MIN_COST;
   }
 
   /** Returns the cost of a frame of that many bytes. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.error.ErrorCode;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.testing.ListStream;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Context;
@@ -124,6 +125,14 @@ class SameNodeStreamsTest extends StreamTransportContract {
     Future<String> read = reader.collect(Collectors.mapping(Buffer::toString, Collectors.joining()));
     reader.resume();
     assertThat(await(read)).isEqualTo("first, second");
+  }
+
+  @Test
+  void aReaderThatAppendsToItsBuffersFreesOnlyWhatHasCome() {
+    OutboundStream stream = send(new ListStream<>(List.of(Buffer.buffer("line")), null));
+    receive(stream).handler(line -> line.appendString("\n")).resume();
+    await(stream.ended());
+    assertThat(streams.stats()).isEqualTo(new StreamTransport.Stats(0, 0, 4, 0));
   }
 
   /** A node that stops leaves neither sources nor readers hanging. */

@@ -233,8 +233,14 @@ final class StreamCases {
       Method complete = type.getDeclaredMethod("complete");
       List.of(constructor, add, complete).forEach(member -> member.setAccessible(true));
       ReadStream<?> stream = (ReadStream<?>) constructor.newInstance(context, (Runnable) () -> { });
-      add.invoke(stream, BYTES);
-      complete.invoke(stream);
+      context.runOnContext(now -> {
+        try {
+          add.invoke(stream, BYTES);
+          complete.invoke(stream);
+        } catch (ReflectiveOperationException e) {
+          throw new AssertionError(e);
+        }
+      });
       return stream;
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);

@@ -1,5 +1,7 @@
 package io.borough.impl.transport.frame;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 /**
  * Tracks the numbers of a peer's frames, to detect frames that did not arrive. Not thread-safe.
  *
@@ -29,6 +31,8 @@ public final class FrameSequence {
     } else if (!known && seq > 0) {
       lost = new Gap(0, 0, link, seq, false); // they may have been read before this node removed the peer
     }
+    assert lost == null || lost.contains(lost.fromLink(), lost.fromSeq()) && !lost.contains(link, seq)
+        || broken("a gap is empty, or includes the frame that has arrived");
     known = true;
     linkId = link;
     expected = seq + 1;

@@ -1,5 +1,7 @@
 package io.borough.impl.transport.frame;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 
@@ -40,6 +42,7 @@ public final class UnfinishedFrames {
         return false;
       }
       reserved += more;
+      assert reserved <= account.reserved() || broken("a connection holds more than all connections together");
       return true;
     }
   }

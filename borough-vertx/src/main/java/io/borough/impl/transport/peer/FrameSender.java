@@ -1,5 +1,8 @@
 package io.borough.impl.transport.peer;
 
+import static io.borough.impl.invariant.Invariants.broken;
+import static io.borough.impl.invariant.Invariants.onThreadOf;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -267,6 +270,9 @@ final class FrameSender {
   }
 
   private FrameWriter frame(PeerLane lane) {
+    assert onThreadOf(context);
+    assert !lane.hasFrame() || filling.contains(lane) || !table.isCurrent(lane.link())
+        || broken("a lane has a frame that no tick would send");
     filling.add(lane);
     return lane.frame();
   }
@@ -278,6 +284,7 @@ final class FrameSender {
   }
 
   private void flush(PeerLane lane) {
+    assert onThreadOf(context);
     filling.remove(lane);
     if (!table.isCurrent(lane.link())) {
       return;

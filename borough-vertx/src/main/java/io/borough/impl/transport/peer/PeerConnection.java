@@ -1,5 +1,7 @@
 package io.borough.impl.transport.peer;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
@@ -86,6 +88,7 @@ final class PeerConnection {
 
   void addAnswerBytes(long change) {
     answerBytes += change;
+    assert answerBytes >= 0 || broken("more answers have left a connection than were counted");
   }
 
   boolean hasUnwrittenFrames() {
@@ -144,6 +147,7 @@ final class PeerConnection {
 
   void callEnded() {
     calls--;
+    assert calls >= 0 || broken("more calls have ended on a connection than were sent");
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.borough.impl.transport.peer;
 
+import static io.borough.impl.invariant.Invariants.onThreadOf;
+
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.EventLoopMailbox;
@@ -234,6 +236,7 @@ final class PeerConnections {
     if (tasks.isClosed()) {
       return;
     }
+    assert onThreadOf(context);
     long now = ticker.nanos();
     if (wasIdle) { // the time without sweeps does not count against a peer
       sweepNanos = now - SWEEP_MS * 1_000_000;
@@ -251,6 +254,7 @@ final class PeerConnections {
   private final class Arrivals implements Carrier.Receiver {
     @Override
     public void receive(WireReader frame, int lane, PeerIdentity from) {
+      assert onThreadOf(context);
       receiver.receive(frame, lane, from);
     }
 

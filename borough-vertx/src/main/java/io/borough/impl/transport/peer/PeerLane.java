@@ -1,5 +1,7 @@
 package io.borough.impl.transport.peer;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameSequence;
@@ -79,6 +81,7 @@ final class PeerLane {
 
   /** Sends the frame. The future completes when the carrier has written it to the socket. */
   Future<Void> flush() {
+    assert link.answerBytes() >= frameAnswerBytes || broken("a frame has more answers than its connection counts");
     Frame next = link.finish(frame);
     lastFrameBytes = frame.copiedLength();
     frame = null;
@@ -89,6 +92,9 @@ final class PeerLane {
     unflushedBytes += length;
     link.account().reserve(length);
     return output.write(next).onComplete(done -> {
+      assert length <= unflushedBytes && unflushedBytes <= link.account().reserved()
+          || broken("a frame of " + length + " bytes is written, of " + unflushedBytes + " on its lane and "
+              + link.account().reserved() + " in its account");
       written = true;
       unflushedBytes -= length;
       link.account().release(length);
@@ -149,7 +155,10 @@ final class PeerLane {
    * frames.
    */
   void restart() {
-    linkId = linkIds.getAsLong();
+    assert frame == null || broken("a link begins while a frame of the last one is being filled");
+    long next = linkIds.getAsLong();
+    assert next > linkId || broken("link " + next + " follows link " + linkId);
+    linkId = next;
     nextSeq = 0;
   }
 }

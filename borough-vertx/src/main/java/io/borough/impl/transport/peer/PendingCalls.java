@@ -1,5 +1,7 @@
 package io.borough.impl.transport.peer;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
@@ -188,6 +190,8 @@ public final class PendingCalls {
 
     /** Records the frame that carries the call. */
     void sent(PeerLane on, long onLinkId, long inFrame) {
+      assert lane == null || broken("a call is sent twice");
+      assert on.hasFrame() && on.link().busId().equals(busId) || broken("a call is in no frame to its node");
       lane = on;
       linkId = onLinkId;
       seq = inFrame;
@@ -317,7 +321,8 @@ public final class PendingCalls {
       if (!calls.remove(id, this)) {
         return null;
       }
-      count.decrementAndGet();
+      int left = count.decrementAndGet();
+      assert left >= 0 && waiting != null || broken("a call ends twice, or was not counted");
       bytes.releaseMessage();
       if (lane != null) {
         lane.link().callEnded();

@@ -1,5 +1,8 @@
 package io.borough.impl.transport.peer;
 
+import static io.borough.impl.invariant.Invariants.broken;
+import static io.borough.impl.invariant.Invariants.onThreadOf;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
@@ -127,6 +130,7 @@ final class ServiceInbox {
     } else if (now.context != context) {
       return; // that registration has ended, or was refused
     }
+    assert onThreadOf(context);
     deliveries++;
     announced.set(false);
     List<Inbound<?>> batch = new ArrayList<>();
@@ -134,7 +138,8 @@ final class ServiceInbox {
     while (batch.size() < MAX_BATCH && (inbound = waiting.poll()) != null) {
       batch.add(inbound);
     }
-    size.addAndGet(-batch.size());
+    int left = size.addAndGet(-batch.size());
+    assert left >= 0 || broken("an inbox delivers more messages than it has counted");
     if (!waiting.isEmpty()) {
       announceNow();
     }
