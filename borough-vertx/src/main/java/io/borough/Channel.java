@@ -3,7 +3,7 @@ package io.borough;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.flow.FedStream;
+import io.borough.impl.flow.ChannelReader;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.flow.Sources;
 import io.vertx.core.Context;
@@ -28,6 +28,8 @@ import java.util.Queue;
  * acks.write(new Ack(1));
  * acks.end();
  * }</pre>
+ *
+ * <p>A handler that writes for its partition takes its channel from {@link Request#channel}.
  *
  * <p>A writer keeps to the reader's pace by awaiting each write, or by {@link #writeQueueFull} and
  * {@link #drainHandler}, as a pipe does. The queue is full with 256 items, or with 1 MiB of buffers or strings. A
@@ -326,7 +328,7 @@ public final class Channel<T> implements WriteStream<T> {
   }
 
   /** The reading end. Its fields belong to its context. */
-  private final class Reader extends PullStream<T, ReadStream<T>> implements FedStream {
+  private final class Reader extends PullStream<T, ReadStream<T>> implements ChannelReader {
     private int announced; // the items that it has been woken for; the rest wait, so that other tasks run in between
     private Write<T> handled; // whose item the handler has now, or null
 
@@ -408,6 +410,12 @@ public final class Channel<T> implements WriteStream<T> {
       if (!run(() -> stop(cause))) {
         abandon(cause);
       }
+    }
+
+    @Override
+    public void revoke(Throwable cause) {
+      abandon(cause);
+      wake();
     }
 
     @Override

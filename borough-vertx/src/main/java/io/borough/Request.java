@@ -66,6 +66,23 @@ public interface Request extends Call {
 
   // These defaults describe a request without a caller, such as an application's test makes. Borough overrides them.
 
+  /**
+   * Makes a channel for the reply that belongs to the request's partition. It fails with {@code STREAM_RESET} when this
+   * node stops leading the partition or the handler is undeployed, and neither event waits for it. The writer's
+   * exception handler is called then, and the caller gets the failure after the items so far; {@link Borough#follow}
+   * continues after it. A split that leaves this node the leader leaves the channel open.
+   *
+   * <p>The channel also fails when the request fails, or when the reply and all streams of both directions are over. So
+   * its writer learns of a channel that was not sent.
+   *
+   * @param <T> the items
+   * @return a new channel, whose reader's handlers run on the current context
+   * @throws IllegalStateException when the handler has answered already, or has made 64 channels for this request
+   */
+  default <T> Channel<T> channel() {
+    return Channel.create();
+  }
+
   @Override
   default String id() {
     return null;

@@ -1,6 +1,7 @@
 package io.borough.verticles.handler;
 
 import io.borough.Exchange;
+import io.borough.Channel;
 import io.borough.Invocation.Kind;
 import io.borough.Partition;
 import io.borough.Payload;
@@ -128,6 +129,7 @@ final class HandlerRunner {
   /** Removes the handler function from the pool. */
   void stop() {
     setFunctionInstance(null);
+    kept.stop();
   }
 
   private void setFunctionInstance(Function<Request, Future<Payload>> next) {
@@ -234,7 +236,7 @@ final class HandlerRunner {
       return;
     }
     if (payload != null) {
-      LocalRequest local = new LocalRequest(cluster, callers, request.inbound(), leader, payload);
+      LocalRequest local = new LocalRequest(cluster, callers, request, kept, leader, payload);
       request.streams().failOnUnhandledItem(payload, cause -> completed(request, local, Future.failedFuture(cause)));
       request.scheduled().enter(true);
       Future<Payload> answer = call(request, local);
@@ -284,8 +286,12 @@ final class HandlerRunner {
     } else if (reply.failed()) {
       fail(request, failure);
       request.streams().abandon();
+      request.revokeChannels();
     } else {
       reply(request, local, reply.result());
+      if (!request.channels().isEmpty()) {
+        request.streams().ended().onComplete(ended -> request.revokeChannels());
+      }
     }
   }
 
@@ -316,6 +322,7 @@ final class HandlerRunner {
       }
       if (!keepsReading) {
         streams.abandonAfterSent();
+        kept.addPlain(request, local.leader, payload);
       }
     } catch (Throwable e) { // the caller must receive a failure
       if (streams.sent().isEmpty()) {
@@ -351,13 +358,17 @@ final class HandlerRunner {
     private final Payload payload;
     private final Exchange.Position exchange; // null for a request of no exchange
     private final LeaderHint leader;
+    private final OpenRequest open;
+    private final KeptStreams kept;
     private volatile boolean keepsReading;
 
-    LocalRequest(ClusterClient cluster, Callers callers, Inbound<HandlerRequest> inbound, LeaderHint leader,
+    LocalRequest(ClusterClient cluster, Callers callers, OpenRequest open, KeptStreams kept, LeaderHint leader,
         Payload payload) {
-      super(callers, inbound, inbound.message());
+      super(callers, open.inbound(), open.message());
+      this.open = open;
+      this.kept = kept;
       this.cluster = cluster;
-      this.partition = cluster.localPartition(inbound.message().partition(), leader);
+      this.partition = cluster.localPartition(open.partition(), leader);
       this.payload = payload;
       this.exchange = ExchangeHeader.read(payload.headers());
       this.leader = leader;
@@ -369,6 +380,16 @@ final class HandlerRunner {
         throw new IllegalStateException("keepReading() must be called before the handler's future completes");
       }
       keepsReading = true;
+    }
+
+    @Override
+    public <T> Channel<T> channel() {
+      if (hasEnded()) {
+        throw new IllegalStateException("channel() must be called before the handler's future completes");
+      }
+      Channel<T> channel = Channel.create();
+      kept.add(open.partition(), leader, open.adopt(channel));
+      return channel;
     }
 
     @Override

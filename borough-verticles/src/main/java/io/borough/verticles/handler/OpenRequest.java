@@ -1,5 +1,6 @@
 package io.borough.verticles.handler;
 
+import io.borough.Channel;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.impl.client.request.PayloadStreams;
@@ -9,8 +10,10 @@ import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.actor.admission.CallScheduler;
 import io.borough.verticles.actor.reply.ReplyForecast;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * A request that was assigned to a handler, until the reply or until its deadline and the grace period have passed.
@@ -22,6 +25,8 @@ final class OpenRequest {
   /** 1,000 ms: enough for the reply of a handler that applies the deadline itself, even after a pause of the JVM. */
   static final long GRACE_MS = 1_000;
 
+  private static final int MAX_CHANNELS = 64; // as many as a payload has streams
+
   private final HandlerPool.Instance instance;
   private final ReplyForecast forecast;
   private final Inbound<HandlerRequest> inbound;
@@ -30,6 +35,7 @@ final class OpenRequest {
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
   private volatile CallScheduler.Call scheduled; // null until the call begins
   private volatile ServedCall served; // null without a tracer and interceptors
+  private volatile List<RequestChannel> channels = List.of();
 
   private enum State {
     /** Waits for the handler's context. */
@@ -119,6 +125,31 @@ final class OpenRequest {
     return state.get() == State.ENDED;
   }
 
+  /** Makes a new channel one of this request's. Thread: any. */
+  RequestChannel adopt(Channel<?> channel) {
+    RequestChannel own;
+    synchronized (this) {
+      if (channels.size() == MAX_CHANNELS) {
+        throw new IllegalStateException("a request has at most " + MAX_CHANNELS + " channels");
+      }
+      own = new RequestChannel(channel, instance.newContext());
+      channels = Stream.concat(channels.stream(), Stream.of(own)).toList();
+    }
+    if (isEnded()) { // the handler is too late, and has not noticed it
+      own.revoke();
+    }
+    return own;
+  }
+
+  List<RequestChannel> channels() {
+    return channels;
+  }
+
+  /** Fails the channels that were not read to their ends. To be called when the request and its streams are over. */
+  void revokeChannels() {
+    channels.forEach(RequestChannel::revoke);
+  }
+
   /** Returns the payload for the handler, or null when the request has ended. */
   Payload receive() {
     Payload payload = streams.receive(message(), inbound);
@@ -140,6 +171,7 @@ final class OpenRequest {
     State before = setEnded();
     if (before == State.CALLED) {
       streams.abandon(late);
+      revokeChannels();
     }
     return before == State.ENDED ? Overdue.ENDED : before == State.CALLED ? Overdue.CALLED : Overdue.WAITING;
   }

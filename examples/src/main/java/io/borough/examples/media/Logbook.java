@@ -42,7 +42,7 @@ public final class Logbook extends RequestVerticle {
   // snippet: logbook-append
   private static Payload append(Request request, TypedPartition<Long, Line> log) {
     ItemStream<Line> lines = request.payload().items("body", Line.class);
-    Channel<Ack> acks = Channel.create();
+    Channel<Ack> acks = request.channel();
     lines.exceptionHandler(acks::fail).endHandler(end -> acks.end()).handler(line -> {
       lines.pause();
       log.put(line.number(), line)
