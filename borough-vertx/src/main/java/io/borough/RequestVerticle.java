@@ -72,7 +72,8 @@ public abstract class RequestVerticle extends VerticleBase {
    * the future fails with anything else, or this method throws it, the caller gets {@code HANDLER_FAILED} with the
    * failure's message; so it does for the failure of a call that the handler has made, because its code describes that
    * call. Writes made before the failure stay. The node counts each failure but an answer, and logs at most ten a
-   * second with their stack traces.
+   * second with their stack traces. An idempotent request goes to the new leader instead, if the handler has failed
+   * because its own partition has changed its leader.
    *
    * <p>At the deadline of a request its caller gets {@code TIMEOUT}. A handler that was not called by then is not
    * called. One second after the deadline the request no longer counts as open, its streams are reset, and a reply is

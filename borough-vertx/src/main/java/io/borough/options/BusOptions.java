@@ -10,6 +10,8 @@ public final class BusOptions extends AbstractOptions<BusOptions> {
   public static final long DEFAULT_MAX_QUEUED_BYTES = 64L << 20;
   /** False: several sends to a partition are on their way at once, which is many times faster. */
   public static final boolean DEFAULT_SEQUENTIAL = false;
+  /** False: calling a handler twice may do harm. */
+  public static final boolean DEFAULT_IDEMPOTENT = false;
   /** False: a verticle's messages have no principal. */
   public static final boolean DEFAULT_PRINCIPAL_REQUIRED = false;
   /** False: a service's arguments and results have the JSON that they have over HTTP. */
@@ -21,6 +23,7 @@ public final class BusOptions extends AbstractOptions<BusOptions> {
   private static final Option<Long> MAX_QUEUED_BYTES =
       SCHEMA.int64("maxQueuedBytes", DEFAULT_MAX_QUEUED_BYTES, 1L << 16, 1L << 40);
   private static final Option<Boolean> SEQUENTIAL = SCHEMA.flag("sequential", DEFAULT_SEQUENTIAL);
+  private static final Option<Boolean> IDEMPOTENT = SCHEMA.flag("idempotent", DEFAULT_IDEMPOTENT);
   private static final Option<Boolean> PRINCIPAL_REQUIRED =
       SCHEMA.flag("principalRequired", DEFAULT_PRINCIPAL_REQUIRED);
   private static final Option<Boolean> GENERATED_PROXIES = SCHEMA.flag("generatedProxies", DEFAULT_GENERATED_PROXIES);
@@ -94,6 +97,22 @@ public final class BusOptions extends AbstractOptions<BusOptions> {
    */
   public BusOptions setSequential(boolean sequential) {
     return set(SEQUENTIAL, sequential);
+  }
+
+  /** {@return whether a handler may be called more than once for a message} */
+  public boolean isIdempotent() {
+    return get(IDEMPOTENT);
+  }
+
+  /**
+   * Sets whether a handler may be called more than once for a message.
+   *
+   * @param idempotent true repeats the messages that a change of the leader interrupts, within their timeout. A send is
+   *     repeated with the later sends to its partition, so that they finally take effect in their order
+   * @return this
+   */
+  public BusOptions setIdempotent(boolean idempotent) {
+    return set(IDEMPOTENT, idempotent);
   }
 
   /** {@return whether a message without a principal fails with the status 401} */

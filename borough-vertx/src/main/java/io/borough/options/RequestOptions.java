@@ -109,8 +109,9 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
 
   /**
    * Sets whether the handler may be called more than once. An idempotent request is sent again, within its deadline,
-   * also when its node failed or lost its leadership after it was sent. Other requests are sent again only when no
-   * handler was called. A request whose streams have begun to flow is never sent again.
+   * also when its node failed or lost its leadership after it was sent, or when its handler has failed for that
+   * reason. Other requests are sent again only when no handler was called. A request whose streams have begun to flow
+   * is never sent again. Requests that are open together have no order.
    *
    * @param idempotent whether to do the same twice does no harm
    * @return this

@@ -1,7 +1,7 @@
 package io.borough.verticles.handler;
 
-import io.borough.Exchange;
 import io.borough.Channel;
+import io.borough.Exchange;
 import io.borough.Invocation.Kind;
 import io.borough.Partition;
 import io.borough.Payload;
@@ -13,6 +13,7 @@ import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.impl.client.Callers;
 import io.borough.impl.client.ClusterClient;
+import io.borough.impl.client.call.LeaderWatch;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.intercept.PayloadCopies;
@@ -62,6 +63,7 @@ final class HandlerRunner {
   private final HandlerFailureLog failureLog;
   private final RequestLimit limit;
   private final Supplier<Context> functionContext;
+  private final SendRuns runs = new SendRuns();
   private Function<Request, Future<Payload>> function; // the function of functionInstance
   private HandlerPool.Instance functionInstance;
 
@@ -100,6 +102,10 @@ final class HandlerRunner {
 
   /** Passes a request to one of a pool's handlers, or fails it when all of them are at their limits. */
   void take(Inbound<HandlerRequest> inbound, LeaderHint leader, HandlerPool pool) {
+    if (!runs.isNext(inbound.message().repeat())) {
+      inbound.fail(outOfOrder());
+      return;
+    }
     int own = requests.of(inbound.message().partition());
     // Against a partition's only request each other partition counts once, so that a busy one cannot keep it out.
     IntSupplier open = () -> own == 0 ? Math.min(requests.partitions(), pool.open()) : pool.open();
@@ -118,6 +124,7 @@ final class HandlerRunner {
         new OpenRequest(instance, pool.replies(), inbound, callers.payloadStreams(inbound.from()), requests.nowNanos());
     boolean passes = own == 0 && requests.partitions() < FEW_PARTITIONS;
     requests.begin(opened);
+    runs.taken(inbound.message().repeat());
     try {
       Context context = instance.newContext();
       context.runOnContext(ready -> new Arrival(opened, leader, context).admit(passes));
@@ -213,6 +220,10 @@ final class HandlerRunner {
     return ErrorCode.UNAVAILABLE.failure("the handler's context was busy until the request's deadline");
   }
 
+  private BoroughException outOfOrder() {
+    return ErrorCode.UNAVAILABLE.failure("node " + nodeId + " has not taken the send before this one");
+  }
+
   /** Runs on the request's own context. */
   private void handle(OpenRequest request, LeaderHint leader) {
     if (request.isEnded()) {
@@ -227,6 +238,10 @@ final class HandlerRunner {
       return;
     }
     HandlerRequest message = request.message();
+    if (!runs.mayBegin(message.repeat())) {
+      end(request, outOfOrder());
+      return;
+    }
     Payload payload;
     try {
       payload = request.receive();
@@ -269,6 +284,10 @@ final class HandlerRunner {
 
   /** Runs on the thread that completes the handler's future. */
   private void completed(OpenRequest request, LocalRequest local, AsyncResult<Payload> reply) {
+    if (isInterrupted(request, local, reply)) {
+      interrupt(request, reply);
+      return;
+    }
     Throwable failure = BoroughException.unwrap(reply.cause());
     if (reply.failed() && local.exchange != null && ExchangeFailures.isBreak(request, failure)) {
       if (requests.end(request)) {
@@ -295,7 +314,28 @@ final class HandlerRunner {
     }
   }
 
+  /** A send of a run is repeated also after a success: writes that outlive a split may have passed each other. */
+  private static boolean isInterrupted(OpenRequest request, LocalRequest local, AsyncResult<Payload> reply) {
+    return local.watch != null && (reply.failed() ? local.watch.explains(reply.cause())
+        : request.message().repeat().isOrdered() && local.watch.hasEnded());
+  }
+
+  /** Has the caller repeat an idempotent request. The outcome is unknown, because the handler may have written. */
+  private void interrupt(OpenRequest request, AsyncResult<Payload> reply) {
+    if (reply.result() != null) {
+      request.streams().discard(reply.result());
+    }
+    if (requests.end(request)) {
+      BoroughException lost = ErrorCode.LEADERSHIP_LOST.failure("node " + nodeId + " has lost the leadership during the"
+          + " request" + (reply.failed() ? ": " + Failures.messageOf(reply.cause()) : ""), reply.cause());
+      request.report(lost);
+      request.inbound().fail(lost);
+      request.streams().abandon();
+    }
+  }
+
   private void end(OpenRequest request, BoroughException failure) {
+    runs.refused(request.message().repeat());
     if (requests.end(request)) {
       request.inbound().fail(failure);
     }
@@ -319,10 +359,11 @@ final class HandlerRunner {
       request.inbound().reply(reply);
       if (keepsReading || local.exchange != null) {
         kept.add(request.partition(), local.leader, streams);
+      } else {
+        kept.addPlain(request, local.leader, payload);
       }
       if (!keepsReading) {
         streams.abandonAfterSent();
-        kept.addPlain(request, local.leader, payload);
       }
     } catch (Throwable e) { // the caller must receive a failure
       if (streams.sent().isEmpty()) {
@@ -360,6 +401,7 @@ final class HandlerRunner {
     private final LeaderHint leader;
     private final OpenRequest open;
     private final KeptStreams kept;
+    private final LeaderWatch watch; // null unless the caller repeats the request
     private volatile boolean keepsReading;
 
     LocalRequest(ClusterClient cluster, Callers callers, OpenRequest open, KeptStreams kept, LeaderHint leader,
@@ -368,7 +410,9 @@ final class HandlerRunner {
       this.open = open;
       this.kept = kept;
       this.cluster = cluster;
-      this.partition = cluster.localPartition(open.partition(), leader);
+      this.watch = open.message().repeat() == null ? null : cluster.watch(leader);
+      this.partition = watch == null ? cluster.localPartition(open.partition(), leader)
+          : cluster.localPartition(open.partition(), watch);
       this.payload = payload;
       this.exchange = ExchangeHeader.read(payload.headers());
       this.leader = leader;

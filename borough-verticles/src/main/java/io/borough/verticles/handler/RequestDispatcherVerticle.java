@@ -202,6 +202,11 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     LeaderHint leader = admit(inbound, request);
     if (leader == null) {
       return;
+    } else if (request.repeat() != null && request.repeat().isOrdered() && request.term() != 0
+        && request.term() < leader.term()) { // its sender may have given it up, and sent later ones
+      messenger.send(inbound.from(), leader);
+      inbound.fail(ErrorCode.NOT_LEADER.failure("the send is for an earlier term of shard " + request.shard()));
+      return;
     }
     HandlerAttachment.attachOverlooked(vertx);
     Deployment deployment = registry.find(request.partition());

@@ -152,7 +152,7 @@ public final class ClientRuntime {
             new ClientSessions(ticker().environment()),
         messenger.budget().account(MemoryPlan.TURN_WRITES_SHARE), new Feeds(messenger, membership, router,
             options.getRequestTimeoutMs(), options.getStream().getMaxPendingCalls()),
-        new NodeBus(new BusHost(vertx, options.getClusterName(), cluster::request, membership, routes,
+        new NodeBus(new BusHost(vertx, options.getClusterName(), cluster::requestInRun, membership, routes,
             messenger.budget(), messenger.refusals(), ticker(), options.getMaxRequestsInFlight(),
             options.getStopTimeoutMs()))));
     views.open(vertx);

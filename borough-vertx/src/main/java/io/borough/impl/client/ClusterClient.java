@@ -26,6 +26,7 @@ import io.borough.impl.client.admin.SplitClient;
 import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.client.admin.TaskLimitsClient;
 import io.borough.impl.client.call.ClientState;
+import io.borough.impl.client.call.LeaderWatch;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.PartitionExport;
@@ -44,6 +45,7 @@ import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.intercept.SentRequest;
 import io.borough.impl.message.FeedMessages.RecentWrites;
 import io.borough.impl.message.FeedMessages.RecentWritesRequest;
+import io.borough.impl.message.HandlerMessages.RunPlace;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.payload.SentStreams;
 import io.borough.impl.topology.Feature;
@@ -126,6 +128,17 @@ public final class ClusterClient {
     return new PartitionClient(new PartitionCalls(state, limits, name, fence, defaultTimeoutMs));
   }
 
+  /** Returns such a partition for the leadership of a watch, which learns of its failed calls. */
+  public Partition localPartition(String name, LeaderWatch watch) {
+    PartitionCalls calls = new PartitionCalls(state, limits, name, watch.leader(), defaultTimeoutMs);
+    return new PartitionClient(calls.watchedBy(watch));
+  }
+
+  /** Returns a watch for a request that has begun in a leadership of this node. */
+  public LeaderWatch watch(LeaderHint leader) {
+    return new LeaderWatch(state, leader);
+  }
+
   /** Returns the sender of a partition's reads and writes, with the node's default deadline. */
   public PartitionCalls callsOf(String name) {
     return new PartitionCalls(state, limits, name, null, defaultTimeoutMs);
@@ -199,6 +212,11 @@ public final class ClusterClient {
    */
   public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions,
       List<String> callStack, CallOrigin origin) {
+    return request(partition, payload, requestOptions, callStack, origin, null);
+  }
+
+  private Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions,
+      List<String> callStack, CallOrigin origin, RunPlace place) {
     if (requestOptions == null) {
       return unsent(payload, ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
@@ -214,14 +232,20 @@ public final class ClusterClient {
         RequestOptions own = new RequestOptions(options);
         Promise<Void> checked = CallerContext.promise(state.parts().vertx());
         examined.onComplete(checked);
-        return checked.future().compose(unspent -> request(partition, payload, own, callStack, origin),
+        return checked.future().compose(unspent -> request(partition, payload, own, callStack, origin, place),
             cause -> unsent(payload, RequestClient.metIn(partition, Failures.of(cause))));
       }
-      return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, options, callStack, origin)
-          : state.parts().requests().request(partition, payload, options, callStack, origin);
+      return SentRequest.isObserved(interceptors)
+          ? requestObserved(partition, payload, options, callStack, origin, place)
+          : state.parts().requests().request(partition, payload, options, callStack, origin, place);
     } catch (Throwable e) {
       return unsent(payload, RequestClient.metIn(partition, Failures.of(e)));
     }
+  }
+
+  /** Sends a request of the event bus, whose place in a run may be null. */
+  Future<Payload> requestInRun(String partition, Payload payload, RequestOptions requestOptions, RunPlace place) {
+    return request(partition, payload, requestOptions, List.of(), null, place);
   }
 
   private Future<Payload> unsent(Payload payload, BoroughException failure) {
@@ -237,7 +261,7 @@ public final class ClusterClient {
 
   /** Sends a request within a span, and through the interceptors. */
   private Future<Payload> requestObserved(String partition, Payload payload, RequestOptions given,
-      List<String> callStack, CallOrigin origin) {
+      List<String> callStack, CallOrigin origin, RunPlace place) {
     ClientState.Parts parts = state.parts();
     Payload own = PayloadCopies.withHeaders(payload == null ? Payload.of(null) : payload, given.getHeaders());
     RequestOptions options = new RequestOptions(given).setHeaders(MultiMap.caseInsensitiveMultiMap());
@@ -246,7 +270,8 @@ public final class ClusterClient {
     Deadline deadline = Deadline.after(state.ticker(), options.getTimeoutMs());
     return new SentRequest(parts.vertx(), target, own, given.getPrincipal()).send(interceptors, deadline, timeoutMs -> {
       try {
-        return state.parts().requests().request(partition, own, options.setTimeoutMs(timeoutMs), callStack, origin);
+        return state.parts().requests().request(partition, own, options.setTimeoutMs(timeoutMs), callStack, origin,
+            place);
       } catch (Throwable e) {
         return unsent(payload, RequestClient.metIn(partition, Failures.of(e)));
       }

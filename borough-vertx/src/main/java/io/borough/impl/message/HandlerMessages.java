@@ -20,6 +20,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /** Requests to users' request verticles, replies, and the payloads of both. */
 public sealed interface HandlerMessages extends RecordMessage {
@@ -39,13 +40,26 @@ public sealed interface HandlerMessages extends RecordMessage {
    *     send again. 0 for other requests, and from an earlier build
    * @param principal null for nobody
    * @param idleTimeoutMs how far each progress of the streams moves the deadline; 0 for a fixed deadline
+   * @param repeat null unless the sender repeats the request when a change of the leader interrupts its handler. Needs
+   *     feature level 13, because earlier builds refuse the empty principal before it
    */
   record HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
       boolean readsRefusals, List<String> callStack, long term, List<StreamDigest> digests, long firstOpen,
-      @Nullable Principal principal, long idleTimeoutMs) implements HandlerMessages {
+      @Nullable Principal principal, long idleTimeoutMs, @Nullable RunPlace repeat) implements HandlerMessages {
+    /** Stands for 0 before a further field: a build without that field reads an empty principal unless 0 follows. */
+    private static final long NO_IDLE_TIMEOUT = -1;
+
     public HandlerRequest {
       callStack = List.copyOf(callStack);
       digests = List.copyOf(digests);
+    }
+
+    /** A request that is not repeated after its handler has failed. */
+    public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
+        boolean readsRefusals, List<String> callStack, long term, List<StreamDigest> digests, long firstOpen,
+        Principal principal, long idleTimeoutMs) {
+      this(shard, partition, payload, requestId, named, readsRefusals, callStack, term, digests, firstOpen,
+          principal, idleTimeoutMs, null);
     }
 
     /** A request with a fixed deadline. */
@@ -83,7 +97,8 @@ public sealed interface HandlerMessages extends RecordMessage {
     @Override
     public void writeTo(WireWriter wire) {
       wire.message(shard).text(partition).message(payload).bytes(requestId).bool(named).bool(readsRefusals);
-      boolean followsDigests = firstOpen != 0 || principal != null || idleTimeoutMs != 0;
+      boolean followsPrincipal = idleTimeoutMs != 0 || repeat != null;
+      boolean followsDigests = firstOpen != 0 || principal != null || followsPrincipal;
       boolean followsTerm = !digests.isEmpty() || followsDigests;
       if (!callStack.isEmpty() || term != 0 || followsTerm) {
         wire.list(callStack, WireWriter::text);
@@ -99,11 +114,14 @@ public sealed interface HandlerMessages extends RecordMessage {
       }
       if (principal != null) {
         wire.text(principal.name()).text(principal.encodedClaims());
-      } else if (idleTimeoutMs != 0) {
+      } else if (followsPrincipal) {
         wire.text("").text(""); // no principal has an empty name
       }
-      if (idleTimeoutMs != 0) {
-        wire.int64(idleTimeoutMs);
+      if (followsPrincipal) {
+        wire.int64(idleTimeoutMs != 0 ? idleTimeoutMs : NO_IDLE_TIMEOUT);
+      }
+      if (repeat != null) {
+        wire.int64(repeat.run()).int64(repeat.position());
       }
     }
 
@@ -134,7 +152,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       Buffer made = Buffer.buffer(17).appendByte((byte) 0).appendLong(id.getMostSignificantBits())
           .appendLong(id.getLeastSignificantBits());
       return new HandlerRequest(shard, partition, payload, made, false, readsRefusals, callStack, term, List.of(), 0,
-          principal, idleTimeoutMs);
+          principal, idleTimeoutMs, repeat);
     }
 
     static HandlerRequest readFrom(WireReader wire) {
@@ -152,8 +170,9 @@ public sealed interface HandlerMessages extends RecordMessage {
       String claims = name == null ? null : wire.text();
       long idleTimeoutMs = wire.remaining() == 0 ? 0 : wire.int64();
       Principal principal = name == null || name.isEmpty() && idleTimeoutMs != 0 ? null : principalOf(name, claims);
+      RunPlace repeat = wire.remaining() == 0 ? null : new RunPlace(wire.int64(), wire.int64());
       return new HandlerRequest(shard, partition, payload, requestId, named, readsRefusals, callStack, term, digests,
-          firstOpen, principal, idleTimeoutMs);
+          firstOpen, principal, idleTimeoutMs == NO_IDLE_TIMEOUT ? 0 : idleTimeoutMs, repeat);
     }
 
     /** Returns a principal that was read, or throws a {@link WireFormatException}. */
@@ -163,6 +182,31 @@ public sealed interface HandlerMessages extends RecordMessage {
       } catch (RejectedException e) {
         throw new WireFormatException(e.getMessage());
       }
+    }
+  }
+
+  /**
+   * The place of an idempotent request in a <i>run</i>: the requests to one partition that a sender has in flight
+   * together, and that a leader takes only in their order.
+   *
+   * @param run a random number; 0 for a request that has no order
+   * @param position counts from 0
+   */
+  record RunPlace(long run, long position) {
+    /** The place of a request that has no order. */
+    public static final RunPlace UNORDERED = new RunPlace(0, 0);
+
+    /** Returns the first place of a new run. */
+    public static RunPlace first(RandomGenerator random) {
+      return new RunPlace(random.nextLong() | 1, 0);
+    }
+
+    public RunPlace next() {
+      return new RunPlace(run, position + 1);
+    }
+
+    public boolean isOrdered() {
+      return run != 0;
     }
   }
 

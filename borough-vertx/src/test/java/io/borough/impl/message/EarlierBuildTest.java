@@ -9,6 +9,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.HandlerMessages.RunPlace;
 import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RingMessages.JoinRequest;
@@ -216,6 +217,17 @@ class EarlierBuildTest {
     HandlerRequest request = new HandlerRequest(ShardId.of(1), "p", nothing, Buffer.buffer("id"), false, true,
         List.of(), 0, List.of(), 7, null, 258);
     assertThat(hex(request)).endsWith("0000000000000007" + "00000000" + "00000000" + "0000000000000102");
+    assertThat(MessageType.HANDLER_REQUEST.read(reader(hex(request)))).isEqualTo(request);
+  }
+
+  /** A build without the place stops reading before it, and refuses an empty principal before an idle timeout of 0. */
+  @Test
+  void thePlaceInARunFollowsAnIdleTimeoutThatIsNotZero() {
+    PayloadParts nothing = new PayloadParts(0, null, Buffer.buffer(), List.of(), List.of());
+    HandlerRequest request = new HandlerRequest(ShardId.of(1), "p", nothing, Buffer.buffer("id"), false, true,
+        List.of(), 0, List.of(), 0, null, 0, new RunPlace(3, 258));
+    assertThat(hex(request))
+        .endsWith("00000000" + "00000000" + "ffffffffffffffff" + "0000000000000003" + "0000000000000102");
     assertThat(MessageType.HANDLER_REQUEST.read(reader(hex(request)))).isEqualTo(request);
   }
 

@@ -3,6 +3,7 @@ package io.borough.examples.bus;
 import io.borough.Borough;
 import io.borough.ExposedAddress;
 import io.borough.PartitionSender;
+import io.borough.options.BusOptions;
 import io.borough.web.BoroughWeb;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -27,6 +28,13 @@ public final class Meters {
     return borough.expose("meters", "meter/*")
         .compose(exposed -> bus.<Long>request("meters", JsonObject.of("amount", 5), note)) // long note(long amount)
         .map(Message::body);
+    // end
+  }
+
+  /** Exposes devices whose handler may be called again for a reading. */
+  public static Future<ExposedAddress> exposeReadings(Borough borough) {
+    // snippet: bus-idempotent
+    return borough.expose("readings", "device/*", new BusOptions().setIdempotent(true));
     // end
   }
 

@@ -249,6 +249,16 @@ class ExposedAddressTest {
     assertThat(await(node.call(Meter.class, "meter/8", Meter::total))).isEqualTo(55);
   }
 
+  @Test
+  @SmokeTest
+  void theGuidesIdempotentAddressPassesSendsOnBeforeTheNextRequest() {
+    await(Meters.exposeReadings(node));
+    List<Long> sent = LongStream.range(0, 200).boxed().toList();
+    sent.forEach(number -> bus.send("readings", number, to("device/1")));
+    ask("readings", "end", to("device/1"));
+    assertThat(seen("device/1")).containsSubsequence(sent).last().isEqualTo("end");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"echo/handler", "echo/actor"})
   void theTypesOfTheBusPassInBothDirections(String partition) {

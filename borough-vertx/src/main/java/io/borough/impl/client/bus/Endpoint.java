@@ -22,9 +22,11 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -51,6 +53,7 @@ final class Endpoint implements SharedConsumers.Receiver {
   private final Map<String, Future<Void>> addresses = new LinkedHashMap<>();
   private final Map<Message<?>, Promise<Void>> open = new LinkedHashMap<>(); // the queue and the router bound it
   private final Map<Future<Boolean>, String> openSends = new LinkedHashMap<>(); // with their partitions
+  private final Set<Message<?>> sentOnce = new HashSet<>(); // open sends to handlers, unless they are repeated
   private Future<Void> withdrawn; // null while the endpoint wants messages
   private boolean refusing;
   private volatile int queuedSends; // the size of openSends, for other threads
@@ -164,7 +167,8 @@ final class Endpoint implements SharedConsumers.Receiver {
     long timeoutMs = isSend ? options.getTimeoutMs() : timeoutOf(message);
     BusRequest request;
     try {
-      request = dialect.read(message, new RequestOptions().setTimeoutMs(timeoutMs).setPrincipal(null));
+      request = dialect.read(message,
+          new RequestOptions().setTimeoutMs(timeoutMs).setPrincipal(null).setIdempotent(options.isIdempotent()));
     } catch (BoroughException e) {
       throw e;
     } catch (RuntimeException e) { // whatever the body's codec throws
@@ -174,6 +178,9 @@ final class Endpoint implements SharedConsumers.Receiver {
     }
     Future<Payload> outcome = queue.add(request, isSend);
     if (isSend) {
+      if (!options.isIdempotent() && !host.hasTurns(request.partition())) {
+        sentOnce.add(message);
+      }
       Future<Boolean> answered = outcome.map(true).otherwise(cause -> cause instanceof HandlerException);
       openSends.put(answered, request.partition());
       queuedSends = openSends.size();
@@ -205,9 +212,10 @@ final class Endpoint implements SharedConsumers.Receiver {
       if (message.replyAddress() != null) {
         answer(message, outcome);
       } else if (outcome.failed()) {
-        failures.add(message, Failures.of(outcome.cause()));
+        failures.add(message, Failures.of(outcome.cause()), sentOnce.contains(message), context);
       }
     } finally {
+      sentOnce.remove(message);
       ended.complete();
     }
   }

@@ -146,7 +146,7 @@ public final class NodeBus {
     synchronized (this) {
       closed = true;
     }
-    return onAll(endpoint -> within(Endpoint.FINISH_MS, close(endpoint)));
+    return onAll(endpoint -> within(Endpoint.FINISH_MS, close(endpoint))).andThen(done -> failures.logTotal());
   }
 
   /** Closes the addresses, and leaves the bus as the node has found it. */

@@ -10,6 +10,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.message.HandlerMessages.RunPlace;
 import io.borough.options.BusOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -24,12 +25,15 @@ import java.util.Set;
 
 /**
  * Passes the sends of one address on in their order, no faster than their partitions take them: the event bus has no
- * backpressure. A request waits behind the sends to its partition. Only at a sequential address does it wait for their
- * outcome too, because the handler of a send may be who asks.
+ * backpressure. A request waits behind the sends to its partition. Only at a sequential or idempotent address does it
+ * wait for their outcome too, because the handler of a send may be who asks.
  *
  * <p>Each partition has a window of open sends. Sends that the router retries may pass each other, so the window begins
  * at one where a retry is likely, and grows with each quick outcome. All partitions together have a window too, which
  * shrinks while leaders refuse sends and the others take a third of their time. Slow sends alone are no overload.
+ *
+ * <p>An idempotent address repeats its sends to a handler as a {@link SendRun}. The router repeats those to an actor,
+ * which take effect once and so cannot go back: they keep their order by a window of one.
  *
  * <p>Thread: the endpoint's.
  */
@@ -40,7 +44,7 @@ final class SendQueue {
   private static final long SLOW_MS = 3_000;
   /** The least window of all partitions together. */
   private static final int LEAST_TOTAL_WINDOW = 64;
-  /** The waits after {@code OVERLOADED}, which says that the send has had no effect. */
+  /** The waits after {@code OVERLOADED}, which says that the send has had no effect, and after a broken run. */
   private static final Backoff BACKOFF = new Backoff(10, 500);
 
   private final Context context;
@@ -55,6 +59,7 @@ final class SendQueue {
   private int pausedCount; // of lines; each keeps a place, or refusals would begin the deadlines of all sends
   private int totalWindow;
   private long refusals; // so far
+  private BoroughException closed; // null while the queue is open
 
   /**
    * A message, with the context that has its trace. Its deadline is null before the first attempt, and ends its
@@ -101,6 +106,7 @@ final class SendQueue {
 
   /** Fails what waits, and retries nothing any more. */
   void close(BoroughException failure) {
+    closed = failure;
     for (Line line : lines.values()) {
       while (!line.waiting.isEmpty()) {
         line.waiting.remove().outcome().fail(failure);
@@ -132,6 +138,7 @@ final class SendQueue {
     private final boolean hasTurns;
     private final int maxWindow;
     private final Queue<Item> waiting = new PriorityQueue<>(2, Comparator.comparingLong(Item::sequence));
+    private final SendRun<Item> run; // null unless sends are repeated
     private int window;
     private int open;
     private long openBytes;
@@ -142,21 +149,24 @@ final class SendQueue {
       this.partition = partition;
       this.hasTurns = host.hasTurns(partition);
       int slots = Math.max(1, host.maxInFlight() / 2);
-      this.maxWindow = options.isSequential() ? 1 : hasTurns ? Math.min(TURN_WINDOW, slots) : slots;
+      this.run = options.isIdempotent() && !hasTurns ? new SendRun<>(host) : null;
+      this.maxWindow = options.isSequential() || options.isIdempotent() && hasTurns ? 1
+          : hasTurns ? Math.min(TURN_WINDOW, slots) : slots;
       this.window = !hasTurns && host.knowsLeader(partition) ? maxWindow : 1; // handlers may wait for each other
     }
 
     boolean passesRequests() {
-      return open == 0 || !options.isSequential();
+      return open == 0 || !options.isSequential() && !options.isIdempotent();
     }
 
     /** Sends the requests that are next, and notes whether a send may follow. */
     void update() {
       while (!waiting.isEmpty() && !waiting.peek().isSend() && passesRequests()) {
         Item request = waiting.remove();
-        send(request).onComplete(request.outcome());
+        send(request, null).onComplete(request.outcome());
       }
-      if (!waiting.isEmpty() && !paused && (open == 0 || open < window
+      boolean mayFollow = !waiting.isEmpty() && waiting.peek().isSend() && !paused && (run == null || !run.isBroken());
+      if (mayFollow && (open == 0 || open < window
           && openBytes + waiting.peek().bytes() <= MemoryPlan.actorQueueBytes(account.budgetBytes()) / 2)) {
         ready.add(this);
       } else {
@@ -175,27 +185,47 @@ final class SendQueue {
       Deadline early = Deadline.after(host.ticker(), item.request().options().getTimeoutMs() / 3);
       long refusalsBefore = refusals;
       count(item, 1);
-      send(item).onComplete(done -> {
+      SendRun<Item>.Attempt attempt = run == null ? null : run.begin(item);
+      send(item, attempt == null ? null : attempt.place()).onComplete(done -> {
         count(item, -1);
         boolean refused = done.failed() && Failures.of(done.cause()).code() == ErrorCode.OVERLOADED;
         refusals += refused ? 1 : 0;
-        if (refused && lines.get(partition) == this && item.deadline().remainingMs() > BACKOFF.maxMs()) {
-          waiting.add(item);
-          pause();
-        } else {
+        boolean again = lines.get(partition) == this && (run == null
+            ? refused && item.deadline().remainingMs() > BACKOFF.maxMs()
+            : done.failed() && SendRun.isInterruption(done.cause()) && !item.deadline().hasPassed());
+        if (!again) {
           overloadCount = 0;
           window = hasTurns && slow.hasPassed() ? Math.max(1, window / 2) : Math.min(maxWindow, window + 1);
           int change = !early.hasPassed() ? 1 : refusals > refusalsBefore ? -1 : 0;
           totalWindow = Math.min(maxTotalWindow(), Math.max(LEAST_TOTAL_WINDOW, totalWindow + change));
+        }
+        if (attempt != null) {
+          attempt.end(done, again);
+          if (run.settle((finished, result) -> finished.outcome().handle(result), this::repeat)) {
+            pause();
+          }
+        } else if (again) {
+          repeat(item);
+          pause();
+        } else {
           item.outcome().handle(done);
         }
         proceed(this);
       });
     }
 
+    private void repeat(Item item) {
+      if (closed == null) {
+        waiting.add(item);
+      } else {
+        item.outcome().fail(closed);
+      }
+    }
+
     /** Completes in a later task, so that a long line of quick failures does not fill the stack. */
-    private Future<Payload> send(Item item) {
-      return CallerContext.later(item.context(), Contexts.call(item.context(), () -> host.request(item.request())));
+    private Future<Payload> send(Item item, RunPlace place) {
+      return CallerContext.later(item.context(),
+          Contexts.call(item.context(), () -> host.request(item.request(), place)));
     }
 
     private void count(Item item, int change) {

@@ -66,6 +66,7 @@ public final class PartitionCalls {
   private final LeaderHint fence;
   private final LongSupplier timeoutMs; // of an operation that begins now
   private final CallOrigin origin; // the turn that writes, or null
+  private final LeaderWatch watch; // learns of failed reads and writes; or null
 
   /**
    * Creates the sender. Throws {@link IllegalArgumentException} when the name is invalid.
@@ -74,11 +75,12 @@ public final class PartitionCalls {
    * @param timeoutMs the time limit of each operation
    */
   public PartitionCalls(ClientState node, SizeLimits limits, String name, LeaderHint fence, long timeoutMs) {
-    this(node, limits, SizeLimits.name(name), fence, () -> timeoutMs, null);
+    this(node, limits, SizeLimits.name(name), fence, () -> timeoutMs, null, null);
   }
 
   private PartitionCalls(ClientState node, SizeLimits limits, String name, LeaderHint fence, LongSupplier timeoutMs,
-      CallOrigin origin) {
+      CallOrigin origin, LeaderWatch watch) {
+    this.watch = watch;
     this.node = node;
     this.limits = limits;
     this.name = name;
@@ -89,12 +91,17 @@ public final class PartitionCalls {
 
   /** Returns a sender whose writes are the calls of a turn. */
   public PartitionCalls from(CallOrigin turn) {
-    return new PartitionCalls(node, limits, name, fence, timeoutMs, turn);
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, turn, watch);
+  }
+
+  /** Returns a sender that tells a watch of its failed reads and writes. */
+  public PartitionCalls watchedBy(LeaderWatch told) {
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, told);
   }
 
   /** Returns a sender for the steps of one call: each of its operations gets the time that is left. */
   public PartitionCalls until(Deadline deadline) {
-    return new PartitionCalls(node, limits, name, fence, deadline::remainingMs, origin);
+    return new PartitionCalls(node, limits, name, fence, deadline::remainingMs, origin, watch);
   }
 
   public String name() {
@@ -308,7 +315,8 @@ public final class PartitionCalls {
   private <R extends WireMessage> Future<R> call(BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind,
       LeaderHint only, long deadlineMs) {
     try {
-      return node.parts().router().<R>call(name, request, kind, only, deadlineMs).map(RoutedReply::reply);
+      Future<R> reply = node.parts().router().<R>call(name, request, kind, only, deadlineMs).map(RoutedReply::reply);
+      return watch == null ? reply : reply.andThen(ended -> watch.note(ended.cause()));
     } catch (BoroughException e) { // not started, or stopped
       return failed(e);
     }

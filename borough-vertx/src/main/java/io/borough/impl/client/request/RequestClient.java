@@ -18,6 +18,7 @@ import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
+import io.borough.impl.message.HandlerMessages.RunPlace;
 import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.payload.PayloadValue;
@@ -28,6 +29,7 @@ import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.RequestOptions;
@@ -77,9 +79,10 @@ public final class RequestClient {
    *
    * @param callStack the partitions whose turns wait for the reply
    * @param origin the turn that sends the request, or null
+   * @param place in a run, whose sender repeats the request; null for any other request
    */
   public Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> callStack,
-      CallOrigin origin) {
+      CallOrigin origin, RunPlace place) {
     String named = options.getRequestId();
     if (!named.isEmpty() && !RequestIds.isValid(named)) {
       return unsent(partition, payload, ErrorCode.INVALID_ARGUMENT.failure(
@@ -90,12 +93,13 @@ public final class RequestClient {
           "no node has actors for partition " + partition + ", and only actors answer reads; " + patterns.get()));
     }
     Payload sent = headed(payload == null ? Payload.of(null) : payload, options);
-    RetryPolicy policy = policy(partition, options);
+    RetryPolicy policy = policy(partition, options, place);
     long timeoutMs = Math.max(options.getTimeoutMs(), options.getIdleTimeoutMs());
     long longestMs = options.getIdleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : timeoutMs; // of a turn
     RequestSession.Numbered turn = policy == RetryPolicy.TURN && named.isEmpty() ? turns.begin(longestMs) : null;
     Buffer requestId = turn != null ? turn.id().toBuffer() : named.isEmpty() ? nextId() : Buffer.buffer(named);
-    Sending sending = new Sending(partition, sent, requestId, turn, options, callStack);
+    RunPlace repeat = policy == RetryPolicy.IDEMPOTENT && !OfferedStreams.hasUpload(sent) ? RunPlace.UNORDERED : place;
+    Sending sending = new Sending(partition, sent, requestId, turn, options, callStack, repeat);
     if (origin == null) {
       return send(sending, policy, timeoutMs);
     }
@@ -136,9 +140,10 @@ public final class RequestClient {
     return Failures.metIn("a request to partition " + partition, failure);
   }
 
-  private RetryPolicy policy(String partition, RequestOptions options) {
+  private RetryPolicy policy(String partition, RequestOptions options, RunPlace place) {
     return options.isRead() ? RetryPolicy.READ_TURN
         : hasTurns.test(partition) ? RetryPolicy.TURN
+        : place != null ? (place.position() == 0 ? RetryPolicy.RUN_START : RetryPolicy.RUN_REST)
         : options.isIdempotent() ? RetryPolicy.IDEMPOTENT : RetryPolicy.ONCE;
   }
 
@@ -164,6 +169,7 @@ public final class RequestClient {
     private final List<String> callStack;
     private final List<StreamDigest> digests;
     private final OfferedStreams offered; // null without streams
+    private final RunPlace repeat; // null unless a handler that a change of the leader interrupts is called again
     private final long idleMs;
     private final boolean moves; // the progress of an upload moves the deadline
     private IdleDeadline idle; // null without an idle timeout
@@ -172,7 +178,8 @@ public final class RequestClient {
     private BusId receiver; // of the last attempt
 
     Sending(String partition, Payload payload, Buffer requestId, RequestSession.Numbered turn, RequestOptions options,
-        List<String> callStack) {
+        List<String> callStack, RunPlace repeat) {
+      this.repeat = repeat;
       this.turn = turn;
       this.read = options.isRead();
       this.principal = options.getPrincipal();
@@ -232,7 +239,7 @@ public final class RequestClient {
       LeaderHint leader = router.routes().leaderOf(shard);
       HandlerRequest request = new HandlerRequest(shard, partition, parts, requestId, named, true, callStack,
           leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen(), principal,
-          moves ? idleMs : 0);
+          moves ? idleMs : 0, router.routes().featureLevel() < FeatureLevel.LEVEL_13 ? null : repeat);
       return read ? new ReadTurnRequest(request) : request;
     }
 

@@ -23,6 +23,10 @@ public enum RetryPolicy {
   WRITE,
   /** A request that its caller declares idempotent: retried as a write is, though it may take effect more than once. */
   IDEMPOTENT,
+  /** The first request of a run: as {@link #ONCE}, but given up when another node leads. Its sender repeats it. */
+  RUN_START,
+  /** A later request of a run: as {@link #RUN_START}, but never sent again, because it might pass another one. */
+  RUN_REST,
   /**
    * A request that a turn answers: sent again until its outcome is known, because a turn takes effect once. After an
    * attempt with an unknown outcome only turns take it.
@@ -51,14 +55,14 @@ public enum RetryPolicy {
    */
   boolean again(BoroughException failure, boolean unknown) {
     ErrorCode code = failure.code();
-    return switch (code) {
+    return this != RUN_REST && switch (code) {
       case OVERLOADED, DISK_FULL -> // without an unknown outcome the caller decides
           unknown && (this == WRITE || this == IDEMPOTENT || this == TURN);
       case NO_HANDLER -> this == TURN || this == READ_TURN; // another node has the turns, and this one may be starting
       case FORMAT_TOO_NEW -> this == READ_TURN; // a leader of an earlier build, which is about to be replaced
       case UNAVAILABLE -> this != DECISION || unknown; // a refusal's cause is the answer
       case SESSION_EXPIRED, SCAN_EXPIRED, STREAM_RESET, STREAM_BROKEN -> false; // the caller must decide
-      case TIMEOUT, CONNECTION_LOST, LEADERSHIP_LOST, READ_TIMEOUT -> this != ONCE;
+      case TIMEOUT, CONNECTION_LOST, LEADERSHIP_LOST, READ_TIMEOUT -> this != ONCE && this != RUN_START;
       default -> failure instanceof UnavailableException;
     };
   }
@@ -100,7 +104,12 @@ public enum RetryPolicy {
   /** Returns whether the call may be sent to a second node while the first has not replied. */
   boolean mayRedirect() {
     return this == READ || this == LOCAL_READ || this == WRITE || this == TURN || this == READ_TURN
-        || this == DECISION;
+        || this == DECISION || isOfRun();
+  }
+
+  /** Returns whether the call ends where another call is sent to a second node, so that its sender keeps the order. */
+  boolean isOfRun() {
+    return this == RUN_START || this == RUN_REST;
   }
 
   /** Returns whether the call may change data. */

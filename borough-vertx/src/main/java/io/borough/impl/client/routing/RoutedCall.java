@@ -98,7 +98,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     return switch (kind) {
       case READ, LOCAL_READ, LONG_READ -> "a read of ";
       case WRITE -> "a write to ";
-      case TURN, READ_TURN, IDEMPOTENT -> "a request to ";
+      case TURN, READ_TURN, IDEMPOTENT, RUN_START, RUN_REST -> "a request to ";
       case DECISION, ONCE -> "a call to ";
     } + (partition == null ? "the coordinator" : partition.isEmpty() ? "a shard" : "partition " + partition);
   }
@@ -301,7 +301,10 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       context.runOnContext(now -> {
         if (last.number == attempts && open && !promise.future().isComplete()) {
           open = false;
-          if (kind.changes()) {
+          if (kind.isOfRun()) {
+            end(ErrorCode.LEADERSHIP_LOST.failure("the node has lost its leadership before it answered"));
+            return;
+          } else if (kind.changes()) {
             overtaken = overtaken == null ? new BitSet() : overtaken;
             overtaken.set(attempts);
           }

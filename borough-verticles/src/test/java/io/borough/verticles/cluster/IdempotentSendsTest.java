@@ -1,0 +1,75 @@
+package io.borough.verticles.cluster;
+
+import static io.borough.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.Payload;
+import io.borough.Request;
+import io.borough.impl.node.AbstractNode;
+import io.borough.options.BusOptions;
+import io.borough.testing.LongTest;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.LocalCluster;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.EventBus;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** On real nodes and both transports, a leader stops while one of many sends in flight has no answer. */
+@NodeTest
+@LongTest
+class IdempotentSendsTest {
+  private static final int COUNT = 1_000;
+  private static final int UNANSWERED = 300;
+  private static final String NAME = "device/1";
+  private static final Buffer KEY = Buffer.buffer("last");
+
+  private final List<Integer> seen = new CopyOnWriteArrayList<>();
+  private final Promise<Borough> holder = Promise.promise();
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theNewLeaderGetsTheUnansweredSendAndAllLaterOnes(boolean onEventBus, @TempDir Path folder) {
+    try (LocalCluster cluster = new LocalCluster(folder)) {
+      (onEventBus ? cluster.onDefaultTransport() : cluster).withShards(1).start(3);
+      cluster.nodes().forEach(node -> node.requestHandler(request -> put(node, request)));
+      Borough client = cluster.client();
+      try {
+        await(client.start());
+        sendAcrossAStop(client);
+      } finally {
+        await(client.stop());
+      }
+    }
+  }
+
+  private void sendAcrossAStop(Borough client) {
+    await(client.expose("readings", NAME, new BusOptions().setIdempotent(true).setTimeoutMs(600_000)));
+    EventBus bus = ((AbstractNode) client).cluster().callsOf(NAME).vertx().eventBus();
+    IntStream.range(0, COUNT).forEach(number -> bus.send("readings", number));
+    Future<?> answered = bus.request("readings", COUNT, new DeliveryOptions().setSendTimeout(600_000));
+    await(await(holder.future()).stop());
+    await(answered);
+
+    assertThat(await(client.partition(NAME).get(KEY)).getInt(0)).isEqualTo(COUNT);
+    assertThat(seen.lastIndexOf(UNANSWERED)).isGreaterThan(seen.indexOf(UNANSWERED));
+    assertThat(seen.subList(seen.lastIndexOf(UNANSWERED), seen.size()))
+        .containsSubsequence(IntStream.rangeClosed(UNANSWERED, COUNT).boxed().toList());
+  }
+
+  private Future<Payload> put(Borough node, Request request) {
+    int number = request.payload().<Integer>body();
+    seen.add(number);
+    return number == UNANSWERED && holder.tryComplete(node) ? Promise.<Payload>promise().future()
+        : request.partition().put(KEY, Buffer.buffer().appendInt(number)).map(Payload.of(null));
+  }
+}

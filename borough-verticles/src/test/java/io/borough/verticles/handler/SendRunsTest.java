@@ -1,0 +1,31 @@
+package io.borough.verticles.handler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.impl.message.HandlerMessages.RunPlace;
+import io.borough.testing.UnitTest;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+@UnitTest
+class SendRunsTest {
+  private final SendRuns runs = new SendRuns();
+
+  @Test
+  void noRequestBeginsBehindOneThatItsHandlersContextHasRefused() {
+    LongStream.range(0, 4).forEach(position -> runs.taken(new RunPlace(7, position)));
+    runs.refused(new RunPlace(7, 2));
+
+    assertThat(runs.mayBegin(new RunPlace(7, 1))).isTrue();
+    assertThat(runs.mayBegin(new RunPlace(7, 3))).isFalse();
+  }
+
+  @Test
+  void theLeastRecentRunIsForgottenAndRefused() {
+    LongStream.rangeClosed(1, 10_000).forEach(run -> runs.taken(new RunPlace(run, 0)));
+
+    assertThat(runs.isNext(new RunPlace(1, 1))).isFalse();
+    assertThat(runs.isNext(new RunPlace(10_000, 1))).isTrue();
+    assertThat(runs.isNext(new RunPlace(10_000, 2))).isFalse();
+  }
+}

@@ -1,0 +1,63 @@
+package io.borough.impl.client.call;
+
+import io.borough.error.BoroughException;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+
+/**
+ * Tells whether a handler has failed because its own partition has changed its leader. A failure's code alone does not
+ * show that, because the handler may have made the failure, or met it at another partition.
+ *
+ * <p>Thread: any.
+ */
+public final class LeaderWatch {
+  private static final int MAX_CAUSES = 16; // causes may form a circle
+
+  private final ClientState node;
+  private final LeaderHint leader;
+  private volatile boolean refused; // a call fails before the node's routes learn of the change
+
+  /** Creates the watch of a request that has begun in a leadership of this node. */
+  public LeaderWatch(ClientState node, LeaderHint leader) {
+    this.node = node;
+    this.leader = leader;
+  }
+
+  public LeaderHint leader() {
+    return leader;
+  }
+
+  /** Notes the end of a call to the handler's own partition: its failure, or null. */
+  void note(Throwable failure) {
+    if (isOfLeader(failure)) {
+      refused = true;
+    }
+  }
+
+  /** Returns whether the term in which the request began is over, or the node has stopped. */
+  public boolean hasEnded() {
+    ClientState.Parts running = node.partsOrNull();
+    LeaderHint now = running == null ? null : running.routes().leaderOf(leader.shard());
+    return now == null || now.term() != leader.term();
+  }
+
+  /** Returns whether the loss of the leadership explains a handler's failure. */
+  public boolean explains(Throwable failure) {
+    return isOfLeader(failure) && (refused || hasEnded());
+  }
+
+  /** Judges by the first cause that is Borough's: a handler's refusal is its answer, whatever has caused it. */
+  private static boolean isOfLeader(Throwable failure) {
+    Throwable cause = failure;
+    for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+      if (cause instanceof BoroughException known) {
+        return switch (known.code()) {
+          case NOT_LEADER, LEADERSHIP_LOST, PARTITION_MOVED, STALE_EPOCH, NO_QUORUM, UNAVAILABLE, STOPPED,
+              NODE_UNREACHABLE, CONNECTION_LOST, TIMEOUT, READ_TIMEOUT, SCAN_EXPIRED -> true;
+          default -> false;
+        };
+      }
+      cause = cause.getCause();
+    }
+    return false;
+  }
+}
