@@ -78,7 +78,7 @@ class SimulatedIdempotentSendsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Interruption.class)
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "REDEPLOYMENT")
   void anIdempotentSenderLosesNoWriteAndKeepsTheirOrder(Interruption interruption) {
     start();
     Future<Void> closed = client.call(borough -> {
@@ -90,6 +90,31 @@ class SimulatedIdempotentSendsTest {
     cluster.await(closed);
 
     assertStoredInOrder(200, interruption);
+  }
+
+  @Test
+  void anIdempotentSenderWithoutAHandlerFailsAtOnce() {
+    start();
+    cluster.nodes().forEach(this::undeploy);
+    cluster.runFor(Duration.ofSeconds(10)); // requests wait no longer for a successor
+    Future<Void> written = client.call(borough -> borough.<Integer>sender(NAME, IDEMPOTENT).write(0));
+    cluster.runFor(Duration.ofSeconds(1));
+
+    assertThat(codeOf(written)).isEqualTo(ErrorCode.NO_HANDLER);
+  }
+
+  @Test
+  void anIdempotentRequestLeavesAHungLeaderWithinItsDeadline() {
+    start();
+    work = request -> seen.size() == 1 ? Promise.promise().future() : put(request);
+    Future<Payload> reply = client.call(borough -> borough.request(NAME, Payload.of(0), IDEMPOTENT));
+    cluster.runUntil("the handler is called", () -> !seen.isEmpty());
+    SimulatedNode leader = cluster.leaderOf(SHARD);
+    leader.pause();
+    cluster.await(reply);
+    leader.resume();
+
+    assertThat(stored).containsExactly(0);
   }
 
   @Test
@@ -133,21 +158,23 @@ class SimulatedIdempotentSendsTest {
     assertThat(seen).hasSizeGreaterThanOrEqualTo(200);
   }
 
-  @Test
-  void anActorGetsTheSendsOfAnIdempotentAddressOnceAndInOrder() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anActorGetsTheSendsOfAnIdempotentAddressOnceAndInOrder(boolean deployedLate) {
     start();
-    cluster.nodes().forEach(node -> scenario.borough(node).turns("actor", turn -> turn.get(KEY).map(before -> {
-      seen.add(turn.payload().body());
-      turn.put(KEY, (before == null ? Buffer.buffer() : before.copy()).appendByte(turn.payload().<Integer>body()
-          .byteValue()));
-      return Payload.of(null);
-    })));
-    cluster.runFor(Duration.ofSeconds(1));
+    if (!deployedLate) {
+      deployActors();
+      cluster.runFor(Duration.ofSeconds(1));
+    }
     Future<?> answered = client.call(borough -> borough.expose("actor", "actor", new BusOptions().setIdempotent(true))
         .compose(exposed -> {
           IntStream.range(0, 100).forEach(number -> client.vertx().eventBus().send("actor", number));
           return client.vertx().eventBus().request("actor", 100);
         }));
+    if (deployedLate) {
+      cluster.runFor(Duration.ofSeconds(2));
+      deployActors();
+    }
     interruptAt(30, 100, Interruption.KILL);
     cluster.await(answered);
 
@@ -279,6 +306,15 @@ class SimulatedIdempotentSendsTest {
       }
     };
     deployments.put(node, cluster.await(node.call(borough -> node.vertx().deployVerticle(handler))));
+  }
+
+  private void deployActors() {
+    cluster.nodes().forEach(node -> scenario.borough(node).turns("actor", turn -> turn.get(KEY).map(before -> {
+      int number = turn.payload().<Integer>body();
+      seen.add(number);
+      turn.put(KEY, (before == null ? Buffer.buffer() : before.copy()).appendByte((byte) number));
+      return Payload.of(null);
+    })));
   }
 
   private void undeploy(SimulatedNode node) {

@@ -1,16 +1,10 @@
 package io.borough.impl.client.bus;
 
 import io.borough.PartitionSender;
-import io.borough.Payload;
-import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.async.Contexts;
-import io.borough.impl.async.Deadline;
 import io.borough.impl.client.request.OrderedRequests;
-import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.flow.OrderedWriter;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
@@ -22,7 +16,7 @@ import java.util.List;
 
 /**
  * A sender with one open request at a time. The router repeats a turn until its outcome is known, so the order holds
- * across failovers and splits. The sender itself repeats a write to an idempotent handler. Thread: any.
+ * across failovers and splits. Thread: any.
  */
 final class OrderedSender<T> implements PartitionSender<T> {
   private final BusHost host;
@@ -37,33 +31,10 @@ final class OrderedSender<T> implements PartitionSender<T> {
     this.host = host;
     this.partition = partition;
     this.requests = new OrderedRequests(host.vertx(), host.ticker(),
-        (name, payload, own) -> request(new BusRequest(name, payload, own)), partition, options);
+        (name, payload, own) -> host.request(new BusRequest(name, payload, own)), partition, options);
     refuseId(options.getHeaders());
     this.writer = new OrderedWriter<>(CallerContext.of(host.vertx()), "the sender to partition " + partition,
         new Requests(), 1, Integer.MAX_VALUE);
-  }
-
-  private Future<Payload> request(BusRequest write) {
-    return !write.options().isIdempotent() || host.hasTurns(partition) ? host.request(write)
-        : repeat(write, Deadline.after(host.ticker(), write.options().getTimeoutMs()), 1, null);
-  }
-
-  /** Sends a write until its handler answers. After an unknown outcome, no failure says that nothing has happened. */
-  private Future<Payload> repeat(BusRequest write, Deadline deadline, int attempt, BoroughException unknown) {
-    RequestOptions remaining = new RequestOptions(write.options()).setTimeoutMs(Math.max(1, deadline.remainingMs()));
-    return host.request(new BusRequest(partition, write.payload(), remaining), host.newRun()).recover(cause -> {
-      BoroughException failure = Failures.of(cause);
-      BoroughException reported = unknown == null || failure instanceof UnknownOutcomeException ? failure : unknown;
-      long waitMs = RetryPolicy.waitMs(attempt, failure.code(), 1, host.ticker().environment().random());
-      if (!SendRun.isInterruption(failure) || failure.code() == ErrorCode.STOPPED // this node's
-          || 2 * waitMs >= deadline.remainingMs()) {
-        return Future.failedFuture(reported);
-      }
-      BoroughException stillUnknown = reported instanceof UnknownOutcomeException ? reported : null;
-      // A verticle's timers end with it, and its sender goes on.
-      return CallerContext.returning(Contexts.timer(CallerContext.ofNode(host.vertx()), waitMs)).compose(
-          waited -> repeat(write, deadline, attempt + 1, stillUnknown), closed -> Future.failedFuture(reported));
-    });
   }
 
   private final class Requests implements OrderedWriter.Target<Written<T>, BusRequest> {

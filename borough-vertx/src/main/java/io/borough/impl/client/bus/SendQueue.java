@@ -150,13 +150,17 @@ final class SendQueue {
       this.hasTurns = host.hasTurns(partition);
       int slots = Math.max(1, host.maxInFlight() / 2);
       this.run = options.isIdempotent() && !hasTurns ? new SendRun<>(host) : null;
-      this.maxWindow = options.isSequential() || options.isIdempotent() && hasTurns ? 1
-          : hasTurns ? Math.min(TURN_WINDOW, slots) : slots;
+      this.maxWindow = options.isSequential() ? 1 : hasTurns ? Math.min(TURN_WINDOW, slots) : slots;
       this.window = !hasTurns && host.knowsLeader(partition) ? maxWindow : 1; // handlers may wait for each other
     }
 
     boolean passesRequests() {
       return open == 0 || !options.isSequential() && !options.isIdempotent();
+    }
+
+    /** Asks anew for actors, because they may be deployed while the sends of an idempotent address wait for them. */
+    private boolean hasRoom() {
+      return open < window && !(options.isIdempotent() && host.hasTurns(partition));
     }
 
     /** Sends the requests that are next, and notes whether a send may follow. */
@@ -166,7 +170,7 @@ final class SendQueue {
         send(request, null).onComplete(request.outcome());
       }
       boolean mayFollow = !waiting.isEmpty() && waiting.peek().isSend() && !paused && (run == null || !run.isBroken());
-      if (mayFollow && (open == 0 || open < window
+      if (mayFollow && (open == 0 || hasRoom()
           && openBytes + waiting.peek().bytes() <= MemoryPlan.actorQueueBytes(account.budgetBytes()) / 2)) {
         ready.add(this);
       } else {
