@@ -19,14 +19,15 @@ import io.vertx.core.eventbus.EventBus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On real nodes and both transports, a leader stops while one of many sends in flight has no answer. */
+/** On real nodes, the term of a leader ends while one of many sends in flight has no answer. */
 @NodeTest
-@LongTest
 class IdempotentSendsTest {
   private static final int COUNT = 1_000;
   private static final int UNANSWERED = 300;
@@ -35,29 +36,46 @@ class IdempotentSendsTest {
 
   private final List<Integer> seen = new CopyOnWriteArrayList<>();
   private final Promise<Borough> holder = Promise.promise();
+  private final Promise<Payload> late = Promise.promise();
 
+  @Test
+  void aSendThatOutlivesASplitIsRepeatedWithAllLaterOnes(@TempDir Path folder) {
+    try (LocalCluster cluster = new LocalCluster(folder)) {
+      sendAcross(cluster.onDefaultTransport().withShards(1).start(1), leader -> {
+        await(leader.admin().split(1));
+        late.complete(Payload.of(null));
+      });
+    }
+  }
+
+  /** Takes long because a node that stops waits for its open request. */
+  @LongTest
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theNewLeaderGetsTheUnansweredSendAndAllLaterOnes(boolean onEventBus, @TempDir Path folder) {
     try (LocalCluster cluster = new LocalCluster(folder)) {
-      (onEventBus ? cluster.onDefaultTransport() : cluster).withShards(1).start(3);
-      cluster.nodes().forEach(node -> node.requestHandler(request -> put(node, request)));
-      Borough client = cluster.client();
-      try {
-        await(client.start());
-        sendAcrossAStop(client);
-      } finally {
-        await(client.stop());
-      }
+      sendAcross((onEventBus ? cluster.onDefaultTransport() : cluster).withShards(1).start(3),
+          leader -> await(leader.stop()));
     }
   }
 
-  private void sendAcrossAStop(Borough client) {
+  private void sendAcross(LocalCluster cluster, Consumer<Borough> interruption) {
+    cluster.nodes().forEach(node -> node.requestHandler(request -> put(node, request)));
+    Borough client = cluster.client();
+    try {
+      await(client.start());
+      sendAcross(client, interruption);
+    } finally {
+      await(client.stop());
+    }
+  }
+
+  private void sendAcross(Borough client, Consumer<Borough> interruption) {
     await(client.expose("readings", NAME, new BusOptions().setIdempotent(true).setTimeoutMs(600_000)));
     EventBus bus = ((AbstractNode) client).cluster().callsOf(NAME).vertx().eventBus();
     IntStream.range(0, COUNT).forEach(number -> bus.send("readings", number));
     Future<?> answered = bus.request("readings", COUNT, new DeliveryOptions().setSendTimeout(600_000));
-    await(await(holder.future()).stop());
+    interruption.accept(await(holder.future()));
     await(answered);
 
     assertThat(await(client.partition(NAME).get(KEY)).getInt(0)).isEqualTo(COUNT);
@@ -69,7 +87,7 @@ class IdempotentSendsTest {
   private Future<Payload> put(Borough node, Request request) {
     int number = request.payload().<Integer>body();
     seen.add(number);
-    return number == UNANSWERED && holder.tryComplete(node) ? Promise.<Payload>promise().future()
+    return number == UNANSWERED && holder.tryComplete(node) ? late.future()
         : request.partition().put(KEY, Buffer.buffer().appendInt(number)).map(Payload.of(null));
   }
 }
