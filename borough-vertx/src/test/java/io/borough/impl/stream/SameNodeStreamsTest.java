@@ -11,6 +11,7 @@ import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -133,6 +134,58 @@ class SameNodeStreamsTest extends StreamTransportContract {
     receive(stream).handler(line -> line.appendString("\n")).resume();
     await(stream.ended());
     assertThat(streams.stats()).isEqualTo(new StreamTransport.Stats(0, 0, 4, 0));
+  }
+
+  /** Gives one buffer before its end, and one after it. */
+  private static final class OverrunningSource implements ReadStream<Buffer> {
+    private Handler<Buffer> handler;
+    private Handler<Void> endHandler;
+
+    @Override
+    public ReadStream<Buffer> handler(Handler<Buffer> next) {
+      handler = next;
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> endHandler(Handler<Void> next) {
+      endHandler = next;
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> exceptionHandler(Handler<Throwable> next) {
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> pause() {
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> resume() {
+      handler.handle(Buffer.buffer("whole"));
+      endHandler.handle(null);
+      handler.handle(Buffer.buffer("late"));
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> fetch(long amount) {
+      return resume();
+    }
+  }
+
+  @Test
+  void whatASourceGivesAfterItsEndIsNotSent() {
+    OutboundStream stream = send(new OverrunningSource());
+    InboundStream reader = receive(stream);
+    Future<String> read = reader.collect(Collectors.mapping(Buffer::toString, Collectors.joining()));
+    reader.resume();
+    assertThat(await(read)).isEqualTo("whole");
+    await(stream.ended());
+    assertThat(streams.stats()).isEqualTo(new StreamTransport.Stats(0, 0, 5, 0));
   }
 
   /** A node that stops leaves neither sources nor readers hanging. */
