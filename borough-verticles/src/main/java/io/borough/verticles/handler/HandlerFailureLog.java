@@ -21,7 +21,7 @@ final class HandlerFailureLog implements MetricSource {
 
   private final LogLimiter failureLines = new LogLimiter(LINES, Duration.ofSeconds(1));
   private final LogLimiter overdueLines = new LogLimiter(1, Duration.ofSeconds(10));
-  private final LogLimiter openLines = new LogLimiter(1, Duration.ofSeconds(10), LINES);
+  private final LogLimiter silentLines = new LogLimiter(1, Duration.ofSeconds(10), LINES);
   private final LongAdder failures = new LongAdder();
   private final LongAdder overdue = new LongAdder();
 
@@ -56,11 +56,11 @@ final class HandlerFailureLog implements MetricSource {
     }
   }
 
-  /** Records that a reply's stream, which a handler feeds, has outlasted its node's leadership of the partition. */
-  void leftOpen(String handler, String partition, String stream) {
-    long omitted = openLines.tryAcquire();
+  /** Records that a reply's stream has outlasted its node's leadership of the partition, and gives nothing. */
+  void silent(String handler, String partition, String stream) {
+    long omitted = silentLines.tryAcquire();
     if (omitted != LogLimiter.NO_LINE) {
-      LOG.warn("{} still has the stream \"{}\" of a reply open, although this node has lost the leadership of"
+      LOG.warn("{} has the stream \"{}\" of a reply open and silent, and this node has lost the leadership of"
           + " partition {}{}. If the stream carries that partition's updates, its reader may wait for ever: write them"
           + " to request.channel(), which fails when the partition moves", handler, stream, partition, more(omitted));
     }

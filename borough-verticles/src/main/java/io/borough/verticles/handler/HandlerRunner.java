@@ -360,7 +360,7 @@ final class HandlerRunner {
       if (keepsReading || local.exchange != null) {
         kept.add(request.partition(), local.leader, streams);
       } else {
-        kept.addPlain(request, local.leader, payload);
+        kept.addReply(request, local.leader, payload);
       }
       if (!keepsReading) {
         streams.abandonAfterSent();

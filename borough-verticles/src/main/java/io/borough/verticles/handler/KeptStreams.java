@@ -7,23 +7,21 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.SweepTimer;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.client.routing.RoutingTable;
-import io.borough.impl.flow.FedStream;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
-import io.borough.impl.payload.JsonLines;
+import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.streams.ReadStream;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The streams of handlers that may never end, so that neither a transfer of the leadership nor a stop waits for them.
  * When a handler can no longer write to its partition, the streams that it keeps reading and the channels of its
- * requests fail. Any other channel of a reply may rightly finish later, and is only named in the log.
+ * requests fail. Any other stream of a reply may rightly finish later, so the log only names it if it is silent.
  *
  * <p>Thread: the dispatcher's event loop; any thread may add. Bounds: {@code stream.maxStreams}, and the open requests.
  */
@@ -31,7 +29,7 @@ final class KeptStreams {
   private static final long POLL_MS = 250;
   /** 5 s: a node that is cut off during a split never learns how the split ends. */
   private static final long SPLIT_PATIENCE_MS = 5_000;
-  private static final long PLAIN_GRACE_MS = 5_000;
+  private static final long SILENCE_MS = 5_000;
 
   private final Context context;
   private final RoutingTable routes;
@@ -78,8 +76,8 @@ final class KeptStreams {
     watch(new Kept(partition, leader, true, () -> channel.fail(lossOf(partition))), channel.revoked());
   }
 
-  /** Watches the streams of a sent reply that the application feeds, except the channels of its request. */
-  void addPlain(OpenRequest request, LeaderHint leader, Payload reply) {
+  /** Watches the streams of a sent reply, to name those that are silent after a move. */
+  void addReply(OpenRequest request, LeaderHint leader, Payload reply) {
     if (request.streams().sent().isEmpty()) {
       return;
     }
@@ -87,21 +85,20 @@ final class KeptStreams {
     String partition = request.partition();
     int index = 0; // the streams were sent in the order of their names
     for (String name : reply.streamNames()) {
-      Future<Void> ended = request.streams().sent().get(index++).ended();
-      if (isPlain(reply.stream(name), request)) {
-        watch(new Kept(partition, leader, false, () -> context.owner().setTimer(PLAIN_GRACE_MS, timer -> {
-          if (!ended.isComplete()) {
-            log.leftOpen(handler, partition, name);
-          }
-        })), ended);
-      }
+      OutboundStream stream = request.streams().sent().get(index++);
+      Runnable warning = () -> log.silent(handler, partition, name);
+      watch(new Kept(partition, leader, false, () -> onSilence(stream, warning)), stream.ended());
     }
   }
 
-  private static boolean isPlain(ReadStream<Buffer> stream, OpenRequest request) {
-    FedStream origin = FedStream.originOf(stream);
-    return origin == null ? stream instanceof JsonLines.LineSource // of Subscribers
-        : request.channels().stream().noneMatch(channel -> channel.isReadBy(origin));
+  private void onSilence(OutboundStream stream, Runnable action) {
+    context.owner().setTimer(SILENCE_MS, timer -> {
+      if (stream.isSilent(TimeUnit.MILLISECONDS.toNanos(SILENCE_MS))) {
+        action.run();
+      } else if (!stream.ended().isComplete()) {
+        onSilence(stream, action);
+      }
+    });
   }
 
   /** Fails the channels of requests, because the node stops. No stream tells those that are in no reply yet. */

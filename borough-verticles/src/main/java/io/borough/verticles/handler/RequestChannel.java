@@ -5,7 +5,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.flow.ChannelReader;
-import io.borough.impl.flow.FedStream;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -32,10 +31,6 @@ final class RequestChannel implements Closeable {
     if (Contexts.isDeployment(context)) {
       Contexts.addCloseHook(context, this);
     }
-  }
-
-  boolean isReadBy(FedStream stream) {
-    return reader == stream;
   }
 
   /** Completes when the channel needs no watching any more. */

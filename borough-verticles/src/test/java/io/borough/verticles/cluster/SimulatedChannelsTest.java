@@ -21,7 +21,9 @@ import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
@@ -43,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimulatedChannelsTest {
   private static final ShardId SHARD = ShardId.of(1);
   private static final List<String> ROOMS = IntStream.range(0, 18).mapToObj(i -> "room/" + i).toList();
-  private static final List<String> FORMS = List.of("items", "stream", "piped");
+  private static final List<String> FORMS = List.of("items", "stream", "piped", "mapped", "published");
 
   @RegisterExtension
   private final Scenario scenario = new Scenario();
@@ -76,6 +78,9 @@ class SimulatedChannelsTest {
         case "items" -> reply.items("body", Integer.class, listen(request, request.channel(), number -> number));
         case "plain" -> reply.items("body", Integer.class, listen(request, Channel.create(), number -> number));
         case "stream" -> reply.stream("body", listen(request, request.channel(), line -> Buffer.buffer(line + "\n")));
+        case "mapped" -> reply.stream("body", new Lines(listen(request, request.channel(), number -> number)));
+        case "published" -> reply.items("body", Integer.class,
+            ItemStream.of(listen(request, request.<Integer>channel(), number -> number).toPublisher()));
         case "piped" -> {
           Channel<Integer> outer = Channel.create();
           listen(request, request.<Integer>channel(), number -> number).pipeTo(outer);
@@ -92,6 +97,44 @@ class SimulatedChannelsTest {
       Listener listener = new Listener(node, request.partition().name(), channel, item.andThen(channel::write));
       listeners.add(listener);
       return channel.exceptionHandler(cause -> listeners.remove(listener)).reader();
+    }
+  }
+
+  /** An application's wrapper, which maps numbers to lines. */
+  private record Lines(ReadStream<Integer> numbers) implements ReadStream<Buffer> {
+    @Override
+    public Lines handler(Handler<Buffer> next) {
+      numbers.handler(next == null ? null : number -> next.handle(Buffer.buffer(number + "\n")));
+      return this;
+    }
+
+    @Override
+    public Lines exceptionHandler(Handler<Throwable> next) {
+      numbers.exceptionHandler(next);
+      return this;
+    }
+
+    @Override
+    public Lines endHandler(Handler<Void> next) {
+      numbers.endHandler(next);
+      return this;
+    }
+
+    @Override
+    public Lines pause() {
+      numbers.pause();
+      return this;
+    }
+
+    @Override
+    public Lines resume() {
+      return fetch(Long.MAX_VALUE);
+    }
+
+    @Override
+    public Lines fetch(long amount) {
+      numbers.fetch(amount);
+      return this;
     }
   }
 
@@ -287,24 +330,42 @@ class SimulatedChannelsTest {
     new CalmPhase(cluster).verifyNoLeaks();
   }
 
+  private static List<String> namedStreams(CapturedLog log) {
+    return log.text().lines().filter(line -> line.contains("request.channel()")).map(line -> line.split("\"")[1])
+        .toList();
+  }
+
   @Test
-  void aPlainChannelMayFinishAfterAMoveAndTheLogNamesOnlyTheStreamsThatStayOpen() {
+  void aPlainChannelMayFinishAfterAMoveAndTheLogNamesOnlyTheStreamsThatAreSilent() {
     start(3, 1);
     Future<List<Integer>> export = read("room/0", "plain");
+    Channel<Integer> busy = Channel.create();
+    Channel<Buffer> unread = Channel.create();
+    unread.write(Buffer.buffer(new byte[8 << 20])); // more than a window
     other = request -> Future.succeededFuture(Payload.of(null)
         .items("subscribers", Integer.class, new Subscribers<Integer>().add())
         .items("publisher", Integer.class, ItemStream.<Integer>of(subscriber -> { }))
-        .items("own", Integer.class, request.<Integer>channel().reader()));
+        .stream("consumer", Vertx.currentContext().owner().eventBus().<Buffer>localConsumer("news").bodyStream())
+        .stream("wrapped", new Lines(Channel.<Integer>create().reader()))
+        .items("busy", Integer.class, busy.reader())
+        .stream("unread", unread.reader())
+        .items("own", Integer.class, request.<Integer>channel().reader())
+        .stream("own and wrapped", new Lines(request.<Integer>channel().reader())));
     client.call(node -> node.request("room/1", Payload.of("other")));
-    run(100);
     try (CapturedLog log = new CapturedLog()) {
+      run(6_000);
       cluster.elect(SHARD, follower());
       run(2_000);
+      assertThat(namedStreams(log)).isEmpty();
       listeners.get(0).tell().apply(1);
       listeners.get(0).channel().end();
-      run(10_000);
-      assertThat(log.text().lines().filter(line -> line.contains("request.channel()")).map(line -> line.split("\"")[1]))
-          .containsExactlyInAnyOrder("subscribers", "publisher");
+      for (int i = 0; i < 5; i++) {
+        busy.write(i);
+        run(2_000);
+      }
+      assertThat(namedStreams(log)).containsExactlyInAnyOrder("subscribers", "publisher", "consumer", "wrapped");
+      run(12_000);
+      assertThat(namedStreams(log)).hasSize(5).endsWith("busy");
     }
     assertThat(export.result()).containsExactly(1);
   }

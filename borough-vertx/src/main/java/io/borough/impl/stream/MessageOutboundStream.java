@@ -54,6 +54,8 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private volatile Reading reading; // null when the source is not read, or can be read again
   private volatile IdleDeadline deadline; // null without an idle timeout
   private volatile UnaryOperator<BoroughException> failureMapper = UnaryOperator.identity();
+  private volatile boolean awaitsSource; // there is credit, and nothing to send
+  private volatile long awaitedNanos; // since when
 
   private final SendCredit credit = new SendCredit();
   private final Deque<Buffer> unsent = new ArrayDeque<>(); // a frame or two: the source is paused while there are any
@@ -191,6 +193,11 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     failureMapper = mapper;
   }
 
+  @Override
+  public boolean isSilent(long forNanos) {
+    return awaitsSource && streams.ticker().nanos() - awaitedNanos >= forNanos && !state.get().hasEnded();
+  }
+
   BusId peer() {
     return peer;
   }
@@ -246,6 +253,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     if (state.get().hasEnded()) {
       return;
     }
+    awaitsSource = false;
     unsent.add(buffer);
     send();
     if (!unsent.isEmpty() && !paused) {
@@ -261,6 +269,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
 
   private void sourceEnded() {
     assert onThreadOf(context);
+    awaitsSource = false;
     sourceEnded = true;
     if (state.get() == State.FLOWING) { // before the first credit the reader may not exist yet
       send();
@@ -335,7 +344,17 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       assert firstOffset == 0 || Invariants.broken("a stream ends within a buffer");
       progress();
       emit(new StreamEnd(streamId, seq));
-    } else if (paused && !examining && credit.available() > 0) {
+    } else if (!examining && credit.available() > 0) {
+      awaitSource();
+    }
+  }
+
+  private void awaitSource() {
+    if (!awaitsSource) {
+      awaitedNanos = streams.ticker().nanos();
+      awaitsSource = true;
+    }
+    if (paused) {
       paused = false;
       callSource(source::resume);
     }

@@ -34,6 +34,9 @@ public interface OutboundStream {
   /** Returns whether the stream has ended before it began to flow, and has left its source to the caller. */
   boolean isUnused();
 
+  /** Returns whether the source has given nothing for that long, although the reader had room for more. */
+  boolean isSilent(long forNanos);
+
   /** Reports the stream's progress to a deadline. Called before the reader knows the stream. */
   void watch(IdleDeadline deadline);
 
