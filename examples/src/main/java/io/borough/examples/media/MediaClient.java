@@ -50,8 +50,8 @@ final class MediaClient {
     return send(HttpMethod.GET, path, Map.of(), Buffer.buffer()).map(Buffer::toJsonObject);
   }
 
-  /** Sends the lines with these numbers on a WebSocket. Completes when the last is acknowledged. */
-  Future<Void> append(String log, long first, long last, LongConsumer acknowledged) {
+  /** Sends the lines from 1 to the last on one WebSocket. Completes when the last is acknowledged. */
+  Future<Void> append(String log, long last, LongConsumer acknowledged) {
     Promise<Void> done = Promise.promise();
     vertx.runOnContext(now -> sockets.connect(port, "127.0.0.1", "/logs/" + log + "/socket").onComplete(socket -> {
       LongConsumer send = number -> socket.writeTextMessage(Json.encode(line(number)));
@@ -66,7 +66,7 @@ final class MediaClient {
           send.accept(number + WINDOW);
         }
       });
-      LongStream.rangeClosed(first, last).limit(WINDOW).forEach(send);
+      LongStream.rangeClosed(1, last).limit(WINDOW).forEach(send);
     }, done::fail));
     return done.future();
   }

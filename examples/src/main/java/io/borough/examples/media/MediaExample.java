@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -77,7 +75,7 @@ public final class MediaExample {
     streamAndKill(client, nodes.get(leader));
 
     List<Line> sent = LongStream.rangeClosed(1, LINES).mapToObj(MediaClient::line).toList();
-    check(retry(() -> client.read("door")).equals(sent), "The log has all " + LINES + " lines, in order and once.");
+    check(retry(() -> client.read("door")).equals(sent), "The log has all " + LINES + " lines.");
     check(retry(() -> client.download(path, 0, bytes.length)).equals(recording), "The recording is whole.");
     boolean hasAll = true;
     for (Launcher node : nodes) {
@@ -97,21 +95,22 @@ public final class MediaExample {
     return node.getInteger("nodes") == Launchers.COUNT && node.getBoolean("settled");
   }
 
-  /** A broken stream continues after its last acknowledged line, so a lost line would stay missing. */
-  private void streamAndKill(MediaClient client, Launcher leader) throws InterruptedException {
-    AtomicLong acknowledged = new AtomicLong();
-    LongConsumer onAck = number -> {
-      acknowledged.set(number);
+  /** One WebSocket carries all lines, and the client sends each of them once. */
+  private void streamAndKill(MediaClient client, Launcher leader) {
+    List<Long> acknowledged = new ArrayList<>();
+    Future<Void> appended = client.append("door", LINES, number -> {
+      acknowledged.add(number);
       if (number == KILL_AT) {
         leader.process().destroyForcibly();
-        out.accept("The log's leader is killed within a duplex stream, after " + KILL_AT + " acknowledgements.");
+        out.accept("The log's leader is killed after " + KILL_AT + " acknowledgements on a WebSocket.");
       }
-    };
-    retry(() -> client.append("door", acknowledged.get() + 1, LINES, onAck).andThen(ended -> {
-      if (ended.failed()) {
-        out.accept("  The stream has failed (" + ended.cause().getMessage() + "), and resumes after " + acknowledged);
-      }
-    }));
+    });
+    awaitEnd(appended);
+    if (appended.failed()) {
+      throw new IllegalStateException("The WebSocket has failed", appended.cause());
+    }
+    check(acknowledged.equals(LongStream.rangeClosed(1, LINES).boxed().toList()),
+        "The socket stays open, and each line is acknowledged once and in order.");
   }
 
   private static List<Line> confirmedBy(Launcher node) throws IOException {
@@ -131,17 +130,21 @@ public final class MediaExample {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (true) {
       Future<T> attempt = call.get();
-      try {
-        attempt.otherwiseEmpty().await(PATIENCE_SECONDS, TimeUnit.SECONDS);
-      } catch (TimeoutException e) {
-        throw new IllegalStateException("A call has neither succeeded nor failed", e);
-      }
+      awaitEnd(attempt);
       if (attempt.succeeded()) {
         return attempt.result();
       } else if (System.nanoTime() - end > 0) {
         throw new IllegalStateException("A call has failed for " + PATIENCE_SECONDS + " s", attempt.cause());
       }
       Thread.sleep(250);
+    }
+  }
+
+  private static void awaitEnd(Future<?> call) {
+    try {
+      call.otherwiseEmpty().await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      throw new IllegalStateException("A call has neither succeeded nor failed", e);
     }
   }
 }

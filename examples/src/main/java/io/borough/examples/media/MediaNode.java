@@ -2,6 +2,7 @@ package io.borough.examples.media;
 
 import io.borough.Borough;
 import io.borough.ConfiguredBoroughVerticle;
+import io.borough.options.BusOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 
@@ -19,7 +20,7 @@ public final class MediaNode extends ConfiguredBoroughVerticle {
   public Future<?> start() {
     DeploymentOptions configured = new DeploymentOptions().setConfig(config());
     return super.start()
-        .compose(up -> borough().expose("logs", "log/*"))
+        .compose(up -> borough().expose("logs", "log/*", new BusOptions().setIdempotent(true)))
         .compose(exposed -> vertx.deployVerticle(new Sensor(), configured))
         .compose(sensing -> vertx.deployVerticle(new MediaRoutes(), configured));
   }

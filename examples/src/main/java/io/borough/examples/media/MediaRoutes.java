@@ -24,7 +24,7 @@ public final class MediaRoutes extends VerticleBase {
     router.get("/media/:camera/:name").method(HttpMethod.HEAD)
         .handler(BoroughWeb.blobHandler(borough, "media/:camera", ":name"));
     router.post("/logs/:camera").handler(BoroughWeb.streamHandler(borough, "log/:camera"));
-    router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
+    router.get("/logs/:camera/socket").handler(BoroughWeb.exchangeHandler(borough, "log/:camera"));
     router.route().failureHandler(BoroughWeb.failureHandler());
     // end
     // snippet: media-example-changes

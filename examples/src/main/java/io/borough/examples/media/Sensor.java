@@ -8,25 +8,19 @@ import io.vertx.core.json.JsonObject;
 /** A plain verticle that knows only the event bus. It notes a line twice a second, and prints what was stored. */
 public final class Sensor extends VerticleBase {
   private static final long PAUSE_MS = 500;
-  private static final int ATTEMPTS = 10; // of the first and the last line, which may meet an election
 
   private long number = System.currentTimeMillis(); // above the numbers of its earlier runs
   private long timer = -1;
 
   @Override
   public Future<?> start() {
-    return confirm("on", ATTEMPTS).onSuccess(on -> timer = vertx.setPeriodic(PAUSE_MS, tick -> note("motion")));
+    return note("on").onSuccess(on -> timer = vertx.setPeriodic(PAUSE_MS, tick -> note("motion")));
   }
 
   @Override
   public Future<?> stop() {
     vertx.cancelTimer(timer);
-    return confirm("off", ATTEMPTS);
-  }
-
-  private Future<Void> confirm(String text, int attempts) {
-    return note(text).recover(cause -> attempts == 1 ? Future.failedFuture(cause)
-        : vertx.timer(PAUSE_MS).compose(paused -> confirm(text, attempts - 1)));
+    return note("off");
   }
 
   private Future<Void> note(String text) {

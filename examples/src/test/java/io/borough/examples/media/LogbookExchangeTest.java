@@ -85,9 +85,7 @@ class LogbookExchangeTest {
 
   private static HttpServer serve(Vertx vertx, Borough borough) {
     Router router = Router.router(vertx);
-    // snippet: logbook-socket
     router.get("/logs/:camera/socket").handler(BoroughWeb.exchangeHandler(borough, "log/:camera"));
-    // end
     return await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"));
   }
 

@@ -36,9 +36,8 @@ class MediaExampleTest {
       }
       System.out.println(logs);
     }
-    List<String> facts = printed.stream().filter(line -> !line.startsWith(" ")).toList();
     assertThat(Files.readString(Path.of("..", "docs", "guide", "handlers.md")))
-        .contains("MediaExample\n" + String.join("\n", facts) + "\n```");
+        .contains("MediaExample\n" + String.join("\n", printed) + "\n```");
     assertThat(logs).doesNotContain("cleanly", "serves nothing");
   }
 }

@@ -83,9 +83,9 @@ class MediaNodeTest {
   @Test
   void linesThatASecondSocketRepeatsAreStoredOnce() {
     List<Long> acknowledged = new CopyOnWriteArrayList<>();
-    await(client.append("yard", 1, 30, acknowledged::add));
-    await(client.append("yard", 21, 40, acknowledged::add));
-    assertThat(acknowledged).hasSize(50);
+    await(client.append("yard", 30, acknowledged::add));
+    await(client.append("yard", 40, acknowledged::add));
+    assertThat(acknowledged).hasSize(70);
     assertThat(await(client.read("yard")))
         .isEqualTo(LongStream.rangeClosed(1, 40).mapToObj(MediaClient::line).toList());
   }
