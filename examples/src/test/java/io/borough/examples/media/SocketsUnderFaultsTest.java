@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.ScanOptions;
 import io.borough.codec.Codec;
+import io.borough.error.UnavailableException;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.LongTest;
@@ -84,7 +85,9 @@ class SocketsUnderFaultsTest {
         cluster.awaitSettled();
       });
       phase("a shard splits", cameras, () -> {
-        assertThat(await(client.admin().split(1))).isEqualTo(SHARDS + 1);
+        // A ring is also settled between two moves, and the next move refuses a split.
+        Awaitility.await().atMost(2, TimeUnit.MINUTES).ignoreExceptionsInstanceOf(UnavailableException.class)
+            .until(() -> await(client.admin().split(1)) > SHARDS);
         cluster.awaitSettled();
       });
       for (ForkedNode node : cluster.nodes()) {
