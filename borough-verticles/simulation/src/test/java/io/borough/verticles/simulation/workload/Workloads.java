@@ -26,6 +26,10 @@ import io.borough.verticles.simulation.workload.state.KeyValues;
 import io.borough.verticles.simulation.workload.state.LateWrites;
 import io.borough.verticles.simulation.workload.state.Programs;
 import io.borough.verticles.simulation.workload.state.RawWrites;
+import io.borough.verticles.simulation.workload.stream.Downloads;
+import io.borough.verticles.simulation.workload.stream.Exchanges;
+import io.borough.verticles.simulation.workload.stream.IdempotentSends;
+import io.borough.verticles.simulation.workload.stream.LiveChannels;
 import io.borough.verticles.simulation.workload.work.Jobs;
 import io.borough.verticles.simulation.workload.work.Messages;
 import io.borough.verticles.simulation.workload.work.Pauses;
@@ -53,17 +57,21 @@ public final class Workloads {
         new Circles(),
         new Counts(),
         new Crowds(),
+        new Downloads(),
         new Duplexes(),
         new Erasures(),
+        new Exchanges(),
         new Expiries(),
         new Families(),
         new Feeds(),
         new Floods(),
         new Histories(),
+        new IdempotentSends(),
         new Jobs(),
         new KeyValues(),
         new LateWrites(),
         new Lifecycles(),
+        new LiveChannels(),
         new Locks(),
         new Messages(),
         new MigrationSteps(),

@@ -1,0 +1,41 @@
+package io.borough.verticles.simulation.workload.stream;
+
+import io.borough.Borough;
+import io.borough.error.ErrorCode;
+import io.borough.verticles.simulation.workload.Users;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.stream.Stream;
+
+/** What the callers of this package's workloads share. */
+final class Callers {
+  /** Outlasts all faults of a run, so that no fault explains a timeout. */
+  static final long PATIENT_MS = 90_000;
+
+  private Callers() {}
+
+  /** Returns whether a node has neither crashed nor begun to stop. */
+  static boolean isUp(Users users, Borough node) {
+    return Stream.concat(users.cluster().running().stream(), users.cluster().clients().stream())
+        .anyMatch(each -> each.borough() == node && each.isUp());
+  }
+
+  /** Runs a task on the present context, usually soon and sometimes after seconds. */
+  static void later(Users users, Runnable task) {
+    int maxMs = users.random().nextInt(8) == 0 ? 2_000 : 100;
+    Vertx.currentContext().owner().setTimer(1 + users.random().nextInt(maxMs), timer -> task.run());
+  }
+
+  /** Fails the run unless a fact holds. A stream would take an error that its handler throws for its own failure. */
+  static void require(Users users, boolean holds, String otherwise) {
+    if (!holds) {
+      users.cluster().world().fail(new AssertionError(otherwise));
+    }
+  }
+
+  /** Returns a call's failure, which fails the run unless the caller's own node has gone. */
+  static <T> Future<T> unexplained(Users users, Borough node, String call, Throwable cause) {
+    return Future.failedFuture(isUp(users, node) ? new AssertionError(call + " has failed: " + cause, cause)
+        : ErrorCode.CONNECTION_LOST.failure("the caller's node has stopped"));
+  }
+}

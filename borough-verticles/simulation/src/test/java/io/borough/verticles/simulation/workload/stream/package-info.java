@@ -1,0 +1,2 @@
+/** Workloads of the streams and sends that outlive a node. */
+package io.borough.verticles.simulation.workload.stream;
