@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MutationTest {
   private static final Path SOURCES = Path.of("../src/main/java/io/borough/verticles");
   private static final Path WORKFLOWS = Path.of("../workflows/src/main/java/io/borough/workflows");
+  private static final Path CLIENT = Path.of("../../borough-vertx/src/main/java/io/borough/impl/client");
   private static final int MAX_SEEDS = 40;
 
   @TempDir
@@ -90,6 +91,24 @@ class MutationTest {
     replace(WORKFLOWS.resolve("Arguments.java"), " + text)", ")");
     assertThat(failure("Scripts", 2))
         .containsPattern("(bookings|reversals|result|fees) of Script|OTHER_RECEIPT");
+  }
+
+  @Test
+  void withoutTheRewindAnExchangeForgetsItsUnansweredItems() throws Exception {
+    replace(CLIENT.resolve("request/ExchangeStream.java"), "items.rewind();", "");
+    assertThat(failure("Exchanges", 1)).containsPattern("exchange/.* (gives item|as answer|has had no answer)");
+  }
+
+  @Test
+  void withoutTheComparisonOfHeadsADownloadContinuesInAnotherBlob() throws Exception {
+    replace(CLIENT.resolve("partition/BlobReader.java"), " && now.value().equals(stored.value())", "");
+    assertThat(failure("Downloads", 1)).contains("a blob lacks chunk");
+  }
+
+  @Test
+  void withoutTheOrderOfARunASendPassesARefusedOne() throws Exception {
+    replace("handler/SendRuns.java", "run != null && run.taken == place.position() - 1", "true");
+    assertThat(failure("IdempotentSends", 1)).containsPattern("the sends to meter/.* skip number");
   }
 
   private void replace(String file, String mechanism, String instead) throws IOException {
