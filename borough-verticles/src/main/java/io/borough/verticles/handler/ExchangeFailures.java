@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.impl.client.call.LeaderWatch;
 import io.borough.impl.client.routing.RetryPolicy;
 
 /**
@@ -20,7 +21,7 @@ final class ExchangeFailures {
    * clients, so what fails during one is a break whatever its type.
    */
   static boolean isBreak(OpenRequest request, Throwable cause) {
-    return RetryPolicy.breaksExchange(cause) || request.instance().isUndeployed();
+    return RetryPolicy.breaksExchange(LeaderWatch.codedCause(cause)) || request.instance().isUndeployed();
   }
 
   /** Fails a request by a break before its reply. The router does not repeat that code, and the exchange does. */
@@ -29,6 +30,7 @@ final class ExchangeFailures {
     request.report(reset);
     request.inbound().fail(reset);
     request.streams().abandon();
+    request.revokeChannels();
   }
 
   /** Has the streams of a reply fail with {@code HANDLER_FAILED} when their sources fail by anything but a break. */

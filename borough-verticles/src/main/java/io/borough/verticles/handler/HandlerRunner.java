@@ -331,6 +331,7 @@ final class HandlerRunner {
       request.report(lost);
       request.inbound().fail(lost);
       request.streams().abandon();
+      request.revokeChannels();
     }
   }
 

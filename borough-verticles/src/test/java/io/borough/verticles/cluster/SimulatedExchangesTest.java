@@ -74,7 +74,9 @@ class SimulatedExchangesTest {
     private boolean ends;
 
     Future<Void> open(Borough borough) {
-      exchange = borough.exchange(partition, Long.class, Long.class);
+      exchange = writers.size() % 2 == 0 ? borough.exchange(partition, Long.class, Long.class)
+          : borough.exchange(partition, Long.class, Long.class,
+              new RequestOptions().setTimeoutMs(30_000).setIdempotent(true));
       exchange.exceptionHandler(read::fail).endHandler(read::complete).handler(answer -> {
         answers.add(answer);
         longestPauseMs = Math.max(longestPauseMs, cluster.world().nowMs() - answeredMs);
@@ -96,7 +98,7 @@ class SimulatedExchangesTest {
   /** Does what the guide's logbook does. Each item is its own number. */
   private Future<Payload> store(Request request) {
     ItemStream<Long> lines = request.payload().items("body", Long.class);
-    Channel<Long> acks = Channel.create();
+    Channel<Long> acks = request.channel();
     long[] number = {request.exchange().firstItem()};
     lines.exceptionHandler(acks::fail).endHandler(end -> acks.end()).handler(line -> {
       if (line != number[0]++) {
@@ -385,6 +387,50 @@ class SimulatedExchangesTest {
     assertThat(failureOfThreeItems()).hasMessageContaining("on purpose").extracting("code")
         .isEqualTo(ErrorCode.TIMEOUT);
     assertThat(requests).hasSizeBetween(5, 40);
+  }
+
+  @Test
+  void aBreakThatTheHandlerHasWrappedIsStillABreak() {
+    start(1);
+    Throwable wrapped = new IllegalStateException("not stored", ErrorCode.NOT_LEADER.failure("on purpose"));
+    answerBy((line, acks) -> {
+      if (requests.size() == 2) {
+        acks.fail(wrapped);
+      } else {
+        acks.write(line);
+      }
+    });
+    Function<Request, Future<Payload>> answering = handler;
+    handler = request -> requests.size() == 1 ? Future.failedFuture(wrapped) : answering.apply(request);
+    Exchange<Long, Long> exchange = open(HASTY);
+    Future<List<Long>> answers = exchange.collect(Collectors.toList());
+    exchange.end(1L);
+    assertThat(scenario.await(answers)).containsExactly(1L);
+    assertThat(requests).hasSize(3);
+  }
+
+  @Test
+  void aBreakBeforeTheReplyFailsTheChannelsOfItsRequest() {
+    start(1);
+    List<Future<Void>> writes = new ArrayList<>();
+    handler = request -> {
+      writes.add(request.<Long>channel().write(1L));
+      return Future.failedFuture(ErrorCode.NO_QUORUM.failure("on purpose"));
+    };
+    failureOfThreeItems();
+    assertThat(writes).isNotEmpty().allMatch(Future::failed);
+  }
+
+  @Test
+  void aMiscountFailsAlsoAWriterThatAwaitsEachAnswer() {
+    start(1);
+    for (int copies : List.of(0, 2)) {
+      answerBy((line, acks) -> LongStream.range(0, line == 2 ? copies : 1).forEach(copy -> acks.write(line)));
+      Exchange<Long, Long> exchange = open(HASTY).exceptionHandler(cause -> { }).handler(answer -> { });
+      assertThat(failureOf(exchange.write(1L).compose(first -> exchange.write(2L))
+          .compose(second -> exchange.end(3L))).code())
+          .isEqualTo(copies == 0 ? ErrorCode.TIMEOUT : ErrorCode.ANSWER_MISMATCH);
+    }
   }
 
   @Test

@@ -45,19 +45,27 @@ public final class LeaderWatch {
     return isOfLeader(failure) && (refused || hasEnded());
   }
 
-  /** Judges by the first cause that is Borough's: a handler's refusal is its answer, whatever has caused it. */
   private static boolean isOfLeader(Throwable failure) {
+    BoroughException known = codedCause(failure);
+    return known != null && switch (known.code()) {
+      case NOT_LEADER, LEADERSHIP_LOST, PARTITION_MOVED, STALE_EPOCH, NO_QUORUM, UNAVAILABLE, STOPPED,
+          NODE_UNREACHABLE, CONNECTION_LOST, TIMEOUT, READ_TIMEOUT, SCAN_EXPIRED -> true;
+      default -> false;
+    };
+  }
+
+  /**
+   * Returns what a handler's failure is judged by: the first of it and its causes that is Borough's, or null. So a
+   * handler's refusal is its answer, whatever has caused it.
+   */
+  public static BoroughException codedCause(Throwable failure) {
     Throwable cause = failure;
     for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
       if (cause instanceof BoroughException known) {
-        return switch (known.code()) {
-          case NOT_LEADER, LEADERSHIP_LOST, PARTITION_MOVED, STALE_EPOCH, NO_QUORUM, UNAVAILABLE, STOPPED,
-              NODE_UNREACHABLE, CONNECTION_LOST, TIMEOUT, READ_TIMEOUT, SCAN_EXPIRED -> true;
-          default -> false;
-        };
+        return known;
       }
       cause = cause.getCause();
     }
-    return false;
+    return null;
   }
 }
