@@ -21,6 +21,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RequestOptions;
+import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
@@ -431,6 +432,24 @@ class SimulatedExchangesTest {
           .compose(second -> exchange.end(3L))).code())
           .isEqualTo(copies == 0 ? ErrorCode.TIMEOUT : ErrorCode.ANSWER_MISMATCH);
     }
+  }
+
+  @Test
+  void aHandlerThatAnswersInBatchesNeedsAQueueThatHoldsTwo() {
+    start(1);
+    assertThat(scenario.await(pipeToBatchesOf(100, 1_024))).isEqualTo(upTo(5_000));
+    assertThat(failureOf(pipeToBatchesOf(1_250, 1_024)).code()).isEqualTo(ErrorCode.TIMEOUT);
+    assertThat(scenario.await(pipeToBatchesOf(1_250, 2_500))).isEqualTo(upTo(5_000));
+  }
+
+  private Future<List<Long>> pipeToBatchesOf(int batch, int queue) {
+    answerBy((line, acks) -> LongStream.rangeClosed(line - batch + 1, line % batch == 0 ? line : -batch)
+        .forEach(acks::write));
+    Exchange<Long, Long> exchange = open(HASTY).setWriteQueueMaxSize(queue);
+    return client.call(node -> {
+      new ListStream<>(upTo(5_000), null).pipeTo(exchange);
+      return exchange.collect(Collectors.toList());
+    });
   }
 
   @Test
