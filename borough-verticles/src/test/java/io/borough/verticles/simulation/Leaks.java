@@ -52,7 +52,7 @@ final class Leaks {
       "AddedTimers.ranges", "CheckedRows", "StepSizes", "VersionTroubles", "FailedActivations", "TriggerFailures",
       "TurnOutcomes", "DeadlockDetector.victims", "TaskMetrics.lastStuck", "SlowPeers", "StallTimer",
       "TimerStats.failing", "GatePermits.byPartition", "RunnerMeters", "IdleMemory.holders", "Activation.calls",
-      "FailingReceivers", "MessageOrder", "EmptyRanges", "BlockedRuns",
+      "FailingReceivers", "MessageOrder", "EmptyRanges", "BlockedRuns", "SendRuns",
       // What the last upload, and the passes over the stores' tables, have found.
       "NodeUploads", "Uploader", "(Backup|Moment)Coordinator.failures", "TableVerifier", "Store(Compactor|Scrubber)",
       "TableSample", "MomentCoordinator.attempts",
