@@ -9,7 +9,7 @@ import io.borough.impl.client.routing.RetryPolicy;
 
 /**
  * Tells the caller of an exchange whether its handler has failed by itself, or has only passed on a failure of the
- * cluster. The first ends the exchange, and the second is a break.
+ * cluster. The first ends the exchange, and the second is a break. An idempotent address's sends have the same rule.
  *
  * <p>Thread: any.
  */

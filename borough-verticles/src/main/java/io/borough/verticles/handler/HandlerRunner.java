@@ -289,7 +289,7 @@ final class HandlerRunner {
       return;
     }
     Throwable failure = BoroughException.unwrap(reply.cause());
-    if (reply.failed() && local.exchange != null && ExchangeFailures.isBreak(request, failure)) {
+    if (reply.failed() && local.isResent() && ExchangeFailures.isBreak(request, failure)) {
       if (requests.end(request)) {
         ExchangeFailures.reset(request, failure);
       }
@@ -417,6 +417,11 @@ final class HandlerRunner {
       this.payload = payload;
       this.exchange = ExchangeHeader.read(payload.headers());
       this.leader = leader;
+    }
+
+    /** Returns whether the caller keeps what it has sent, and sends it again after any failure of the cluster. */
+    boolean isResent() {
+      return exchange != null || watch != null && open.message().repeat().isOrdered();
     }
 
     @Override
