@@ -102,13 +102,13 @@ class MutationTest {
   @Test
   void withoutTheComparisonOfHeadsADownloadContinuesInAnotherBlob() throws Exception {
     replace(CLIENT.resolve("partition/BlobReader.java"), " && now.value().equals(stored.value())", "");
-    assertThat(failure("Downloads", 1)).contains("a blob lacks chunk");
+    assertThat(failure("Downloads", 5)).contains("a blob lacks chunk");
   }
 
   @Test
   void withoutTheOrderOfARunASendPassesARefusedOne() throws Exception {
     replace("handler/SendRuns.java", "run != null && run.taken == place.position() - 1", "true");
-    assertThat(failure("IdempotentSends", 1)).containsPattern("the sends to meter/.* skip number");
+    assertThat(failure("IdempotentSends", 2)).containsPattern("the sends to meter/.* skip number");
   }
 
   private void replace(String file, String mechanism, String instead) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.Request;
+import io.borough.error.ErrorCode;
 import io.borough.options.BusOptions;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
@@ -12,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.ReplyException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -87,12 +89,18 @@ public final class IdempotentSends implements Workload {
     DeliveryOptions options =
         new DeliveryOptions().addHeader("partition", its.partition()).setSendTimeout(Callers.PATIENT_MS);
     if (number > its.count()) {
-      return vertx.eventBus().request(its.partition(), QUESTION, options).mapEmpty();
+      return vertx.eventBus().request(its.partition(), QUESTION, options).<Void>mapEmpty()
+          .recover(cause -> !lacksHandler(cause) ? Future.failedFuture(cause)
+              : vertx.timer(100).compose(waited -> sendFrom(number, its))); // a request awaits no deployment
     }
     vertx.eventBus().send(its.partition(), number, options);
     return users.random().nextInt(3) > 0 ? sendFrom(number + 1, its)
         : vertx.timer(1 + users.random().nextInt(1 << users.random().nextInt(9)))
             .compose(waited -> sendFrom(number + 1, its));
+  }
+
+  private static boolean lacksHandler(Throwable cause) {
+    return cause instanceof ReplyException reply && reply.failureCode() == ErrorCode.NO_HANDLER.httpStatus();
   }
 
   @Override
