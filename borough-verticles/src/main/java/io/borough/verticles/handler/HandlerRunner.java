@@ -314,10 +314,10 @@ final class HandlerRunner {
     }
   }
 
-  /** A send of a run is repeated also after a success: writes that outlive a split may have passed each other. */
+  /** A send of a run is repeated also after a success, if the write of a later one may have passed its own. */
   private static boolean isInterrupted(OpenRequest request, LocalRequest local, AsyncResult<Payload> reply) {
     return local.watch != null && (reply.failed() ? local.watch.explains(reply.cause())
-        : request.message().repeat().isOrdered() && local.watch.hasEnded());
+        : request.message().repeat().isOrdered() && local.watch.mayBePassed());
   }
 
   /** Has the caller repeat an idempotent request. The outcome is unknown, because the handler may have written. */

@@ -2,6 +2,11 @@ package io.borough.impl.client.call;
 
 import io.borough.error.BoroughException;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.WireMessage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 
 /**
  * Tells whether a handler has failed because its own partition has changed its leader. A failure's code alone does not
@@ -15,6 +20,7 @@ public final class LeaderWatch {
   private final ClientState node;
   private final LeaderHint leader;
   private volatile boolean refused; // a call fails before the node's routes learn of the change
+  private volatile boolean retried;
 
   /** Creates the watch of a request that has begun in a leadership of this node. */
   public LeaderWatch(ClientState node, LeaderHint leader) {
@@ -33,8 +39,24 @@ public final class LeaderWatch {
     }
   }
 
+  /** Returns the attempts of one write to the handler's own partition, and notes when there is more than one. */
+  BiFunction<ShardId, BusId, WireMessage> ofWrite(BiFunction<ShardId, BusId, WireMessage> attempt) {
+    AtomicInteger attempts = new AtomicInteger();
+    return (shard, busId) -> {
+      if (attempts.incrementAndGet() > 1) {
+        retried = true;
+      }
+      return attempt.apply(shard, busId);
+    };
+  }
+
+  /** Returns whether a later request's write may have passed one of this request: by a retry, or across a split. */
+  public boolean mayBePassed() {
+    return retried || hasEnded();
+  }
+
   /** Returns whether the term in which the request began is over, or the node has stopped. */
-  public boolean hasEnded() {
+  private boolean hasEnded() {
     ClientState.Parts running = node.partsOrNull();
     LeaderHint now = running == null ? null : running.routes().leaderOf(leader.shard());
     return now == null || now.term() != leader.term();

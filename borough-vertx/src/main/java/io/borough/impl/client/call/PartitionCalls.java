@@ -287,8 +287,8 @@ public final class PartitionCalls {
       NumberedWrite write = new NumberedWrite(node, name, bytes, timeoutMs());
       return origin == null ? write.send() : write.sendFrom(origin);
     }
-    return this.<WriteReply>call((shard, busId) -> new WriteRequest(shard, null, bytes), RetryPolicy.ONCE, fence,
-        timeoutMs())
+    BiFunction<ShardId, BusId, WireMessage> attempt = (shard, busId) -> new WriteRequest(shard, null, bytes);
+    return this.<WriteReply>call(watch == null ? attempt : watch.ofWrite(attempt), RetryPolicy.ONCE, fence, timeoutMs())
         .map(WriteReply::revision);
   }
 
