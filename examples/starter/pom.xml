@@ -72,7 +72,7 @@
       <artifactId>borough-verticles</artifactId>
       <scope>runtime</scope>
       <exclusions>
-        <!-- The nodes connect by sockets. -->
+        <!-- The nodes connect by sockets. The profile "cluster" adds Hazelcast. -->
         <exclusion>
           <groupId>io.vertx</groupId>
           <artifactId>vertx-hazelcast</artifactId>
@@ -247,6 +247,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The cluster manager for a clustered Vert.x, which src/main/resources/cluster.xml configures. -->
+      <id>cluster</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-hazelcast</artifactId>
+          <scope>runtime</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- Java 24 and newer warn of RocksDB's native code and of Netty's use of Unsafe. -->
       <id>java24</id>

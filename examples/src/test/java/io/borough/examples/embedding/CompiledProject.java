@@ -28,7 +28,7 @@ record CompiledProject(Path project, Path classes) {
 
   /** Compiles the main and test sources, which must cause no warning. */
   static CompiledProject compile(Path project, Path classes) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("-d", classes.toString(), "-proc:none",
+    List<String> arguments = new ArrayList<>(List.of("-d", classes.toString(), "-proc:none", "-parameters",
         "-Xlint:all,-classfile,-path", "-Werror", "-cp", System.getProperty("java.class.path")));
     files(project.resolve("src"), ".java").forEach(file -> arguments.add(file.toString()));
     ByteArrayOutputStream output = new ByteArrayOutputStream();

@@ -6,6 +6,7 @@ import io.vertx.config.ConfigRetrieverOptions;
 import io.vertx.config.ConfigStoreOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
@@ -27,9 +28,17 @@ public final class MainVerticle extends VerticleBase {
     // Two steps run on a worker: they load many classes, which takes seconds on a busy machine.
     Future<JsonObject> retrieved = vertx.executeBlocking(retriever::getConfig).compose(reading -> reading);
     return retrieved.eventually(retriever::close).compose(config -> vertx.executeBlocking(() -> create(config))
-        .compose(borough -> borough.start(() -> CounterActor.deploy(borough)))
+        .compose(borough -> borough.start(() -> deploy(vertx, borough)))
         .compose(started ->
             server.listen(config.getInteger("http.port", 8080), config.getString("http.host", "127.0.0.1"))));
+  }
+
+  /** Deploys what every node runs, in production and in tests. */
+  static Future<?> deploy(Vertx vertx, Borough borough) {
+    return Future.all(
+        CounterActor.deploy(borough),
+        vertx.deployVerticle(new Logbook()),
+        borough.expose("counters", "counter/*")); // an address of the event bus
   }
 
   private Borough create(JsonObject config) {

@@ -18,12 +18,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes in this JVM, each with the counters and an HTTP server. */
+/** Three nodes in this JVM, each with the counters, the logbook and an HTTP server. */
 @BoroughTest(nodes = 3, strict = true, callSeconds = 60)
 class CounterTest {
   private static final Map<Integer, Integer> PORTS = new ConcurrentHashMap<>();
@@ -31,17 +33,17 @@ class CounterTest {
 
   @Deploy
   static Future<?> deploy(Borough borough, Vertx vertx, TestNode node) {
-    return CounterActor.deploy(borough)
+    return MainVerticle.deploy(vertx, borough)
         .compose(deployed -> vertx.createHttpServer().requestHandler(Routes.of(vertx, borough)).listen(0, "127.0.0.1"))
         .onSuccess(server -> PORTS.put(node.index(), server.actualPort()));
   }
 
   @Test
   void aCountSurvivesTheCrashOfItsLeader(Borough borough, BoroughCluster cluster) {
-    Counter counter = borough.service(Counter.class, "counter/visits");
+    Counter counter = borough.service(Counter.class, "counter/sales");
     counter.add(2);
 
-    cluster.leaderOf("counter/visits").crash();
+    cluster.leaderOf("counter/sales").crash();
 
     assertEquals(5, counter.add(3));
   }
@@ -69,6 +71,27 @@ class CounterTest {
 
     assertEquals("BAD_AMOUNT", assertThrows(HandlerException.class, () -> anonymous.add(1_001)).reason());
     assertEquals(1_001, cluster.as("ada").call(Counter.class, "counter/votes", votes -> votes.add(1_001)).await());
+  }
+
+  @Test
+  void aVisitIsCountedOverTheEventBus(Borough borough, BoroughCluster cluster) throws Exception {
+    HttpRequest visit = request(cluster.node(0), "/visits").POST(BodyPublishers.noBody()).build();
+
+    assertEquals("1", HTTP.send(visit, BodyHandlers.ofString()).body());
+    assertEquals(1, borough.service(Counter.class, "counter/visits").count());
+  }
+
+  @Test
+  void aLogTakesMoreThanTheBodyLimitAndAcknowledgesEachLine(BoroughCluster cluster) throws Exception {
+    List<String> lines = IntStream.range(0, 10)
+        .mapToObj(i -> "{\"number\":" + i + ",\"text\":\"" + "x".repeat(1_000) + "\"}").toList();
+    HttpRequest append = request(cluster.node(0), "/logs/door").header("Content-Type", "application/x-ndjson")
+        .POST(BodyPublishers.ofString(String.join("\n", lines))).build();
+    HttpRequest read = request(cluster.node(1), "/logs/door").build();
+
+    assertEquals(IntStream.range(0, 10).mapToObj(i -> "{\"stored\":" + i + "}").toList(),
+        HTTP.send(append, BodyHandlers.ofLines()).body().toList());
+    assertEquals(lines, HTTP.send(read, BodyHandlers.ofLines()).body().toList());
   }
 
   private static HttpResponse<String> like(TestNode node, String arguments, String key) throws Exception {
