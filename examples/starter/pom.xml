@@ -171,6 +171,14 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <artifact>com.hazelcast:hazelcast</artifact>
+                  <excludes>
+                    <!-- Hazelcast has done the same with its own Jackson. -->
+                    <exclude>META-INF/FastDoubleParser-LICENSE</exclude>
+                    <exclude>META-INF/maven/com.fasterxml.jackson.core/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>org.rocksdb:rocksdbjni</artifact>
                   <includes>
                     <include>org/**</include>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.examples.Warnings;
+import io.borough.junit5.BoroughTest;
 import io.borough.verticles.NodeProvider;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -52,6 +53,15 @@ final class ExampleBuild {
     return starter.resolve("target/app.jar");
   }
 
+  /** Returns a copy of the starter, packaged by a command with the classes of Borough that this test runs on. */
+  Path starterBuiltBy(String command) throws Exception {
+    installThisBuild();
+    install("borough-junit5", "borough-verticles/junit5", origin(BoroughTest.class));
+    Path starter = copy(Path.of("starter"), folder.resolve("starter"));
+    assertThat(Warnings.in(run(starter, List.of(command.split(" ")), "-B", "-Dmaven.test.skip"))).isEmpty();
+    return starter;
+  }
+
   /** Returns the repackaged jar of the Spring example, with the classes of Borough that this test runs on. */
   Path spring() throws Exception {
     installThisBuild();
@@ -63,14 +73,14 @@ final class ExampleBuild {
   /** Installs the classes of Borough that this test runs on, and the BOM, which like the real one has no parent. */
   void installThisBuild() throws Exception {
     Files.copy(Poms.ROOT, installed("borough-parent", "pom"));
-    install("borough-vertx", origin(Borough.class));
-    install("borough-verticles", origin(NodeProvider.class));
+    install("borough-vertx", "borough-vertx", origin(Borough.class));
+    install("borough-verticles", "borough-verticles", origin(NodeProvider.class));
     Files.writeString(installed("borough-bom", "pom"), Files.readString(Path.of("../borough-verticles/bom/pom.xml"))
         .replaceAll("</?parent>|<artifactId>borough-parent</artifactId>|<relativePath>.*", ""));
   }
 
-  private void install(String module, Path classes) throws Exception {
-    Files.copy(Path.of("..", module, "pom.xml"), installed(module, "pom"));
+  private void install(String module, String directory, Path classes) throws Exception {
+    Files.copy(Path.of("..", directory, "pom.xml"), installed(module, "pom"));
     Path jar = installed(module, "jar");
     if (Files.isDirectory(classes)) { // a build that ends before the phase package
       assertThat(ToolProvider.findFirst("jar").orElseThrow()
