@@ -419,9 +419,9 @@ final class HandlerRunner {
       this.leader = leader;
     }
 
-    /** Returns whether the caller keeps what it has sent, and sends it again after any failure of the cluster. */
+    /** Returns whether the caller sends again after a break. A send's break must be one at its own partition. */
     boolean isResent() {
-      return exchange != null || watch != null && open.message().repeat().isOrdered();
+      return exchange != null || watch != null && open.message().repeat().isOrdered() && watch.hasFailedCall();
     }
 
     @Override

@@ -20,6 +20,7 @@ public final class LeaderWatch {
   private final ClientState node;
   private final LeaderHint leader;
   private volatile boolean refused; // a call fails before the node's routes learn of the change
+  private volatile boolean failed;
   private volatile boolean retried;
 
   /** Creates the watch of a request that has begun in a leadership of this node. */
@@ -34,9 +35,17 @@ public final class LeaderWatch {
 
   /** Notes the end of a call to the handler's own partition: its failure, or null. */
   void note(Throwable failure) {
+    if (failure != null) {
+      failed = true;
+    }
     if (isOfLeader(failure)) {
       refused = true;
     }
+  }
+
+  /** Returns whether a call to the handler's own partition has failed. */
+  public boolean hasFailedCall() {
+    return failed;
   }
 
   /** Returns the attempts of one write to the handler's own partition, and notes when there is more than one. */
