@@ -40,7 +40,9 @@ final class ExchangeFailures {
       if (reset instanceof HandlerException || isBreak(request, cause)) {
         return reset;
       }
-      log.failed(request, cause);
+      // A stream of items wraps what its reader has thrown, whose stack trace the log must show.
+      boolean wrapped = cause instanceof BoroughException known && known.code() == ErrorCode.INTERNAL;
+      log.failed(request, wrapped && cause.getCause() != null ? cause.getCause() : cause);
       return ErrorCode.HANDLER_FAILED.failure(Failures.messageOf(cause), cause);
     }));
   }

@@ -249,6 +249,7 @@ final class ExchangeStream<I, A> extends PullStream<A, Exchange<I, A>> implement
     String missing = items.size() > 0 ? " has had no answer to item " + items.firstNumber() + " for "
         : " has all its answers, but the handler has not ended its reply within ";
     return ErrorCode.TIMEOUT.failure(name() + missing + target.timeoutMs() + " ms"
+        + (attempt != null && attempt.reply != null ? ", although the handler's reply is open" : "")
         + (lastBreak == null ? "" : "; the last failure was " + lastBreak), lastBreak);
   }
 
@@ -428,7 +429,8 @@ final class ExchangeStream<I, A> extends PullStream<A, Exchange<I, A>> implement
 
     private void ended() {
       if (items.size() > 0) {
-        finish(mismatch("has ended its reply without an answer to item " + items.firstNumber()));
+        finish(mismatch("has ended its reply without an answer to item " + items.firstNumber()
+            + ", or has skipped an earlier one"));
         return;
       }
       leaveAttempt(ErrorCode.STREAM_RESET.failure("the handler has ended its reply"));
