@@ -124,7 +124,7 @@ class SocketsUnderFaultsTest {
     private final List<Camera> all = new ArrayList<>();
     private final List<String> faults = new ArrayList<>();
     private WebSocketClient browser;
-    private long timer;
+    private long timer = -1;
     private int turn;
     private long longestPauseNanos;
 
