@@ -102,7 +102,7 @@ public interface Exchange<I, A> extends WriteStream<I>, ItemStream<A> {
   @Override
   Exchange<I, A> fetch(long amount);
 
-  /** Gives up both directions without calling a handler of the answers. Open writes fail with {@code STREAM_RESET}. */
+  /** Cancels both directions without calling a handler of the answers. Open writes fail with {@code STREAM_RESET}. */
   @Override
   Future<Void> close();
 }

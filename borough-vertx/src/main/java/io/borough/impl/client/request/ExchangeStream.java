@@ -459,7 +459,7 @@ final class ExchangeStream<I, A> extends PullStream<A, Exchange<I, A>> implement
     }
 
     void release(BoroughException cause) {
-      upload.fail(ErrorCode.STREAM_RESET.failure("the exchange has given this request up: " + cause.getMessage()));
+      upload.fail(ErrorCode.STREAM_RESET.failure("the exchange has abandoned this request: " + cause.getMessage()));
       if (reply != null) {
         reply.close();
       }

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The stream of one request of an exchange. Unlike a channel it holds no lines, so a request that was given up on its
+ * The stream of one request of an exchange. Unlike a channel it holds no lines, so a request that was abandoned on its
  * way brings none to the handler.
  *
  * <p>Thread: the exchange's context; the reader may call from any.

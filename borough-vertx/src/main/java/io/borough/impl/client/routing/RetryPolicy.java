@@ -23,7 +23,7 @@ public enum RetryPolicy {
   WRITE,
   /** A request that its caller declares idempotent: retried as a write is, though it may take effect more than once. */
   IDEMPOTENT,
-  /** The first request of a run: as {@link #ONCE}, but given up when another node leads. Its sender repeats it. */
+  /** The first request of a run: as {@link #ONCE}, but abandoned when another node leads. Its sender repeats it. */
   RUN_START,
   /** A later request of a run: as {@link #RUN_START}, but never sent again, because it might pass another one. */
   RUN_REST,
