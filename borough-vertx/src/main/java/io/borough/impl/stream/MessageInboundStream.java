@@ -1,6 +1,7 @@
 package io.borough.impl.stream;
 
 import static io.borough.impl.invariant.Invariants.MAX_ITEMS;
+import static io.borough.impl.invariant.Invariants.broken;
 import static io.borough.impl.invariant.Invariants.onThreadOf;
 
 import io.borough.error.BoroughException;
@@ -9,7 +10,6 @@ import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.flow.PullStream;
-import io.borough.impl.invariant.Invariants;
 import io.borough.impl.message.StreamMessages.StreamCredit;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
@@ -98,7 +98,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   }
 
   /** Handles that the other end abandoned the stream or was lost. */
-  void broken(BoroughException cause) {
+  void peerEnded(BoroughException cause) {
     if (over()) {
       go(() -> fail(cause));
     }
@@ -279,9 +279,9 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
         cost += SendCredit.cost(frame.length());
       }
       assert cost == window.held()
-          || Invariants.broken("a stream holds frames for " + cost + ", its window " + window.held());
+          || broken("a stream holds frames for " + cost + ", its window " + window.held());
       assert bytes <= streams.unreadBytes()
-          || Invariants.broken("a stream holds " + bytes + " bytes, more than its node counts");
+          || broken("a stream holds " + bytes + " bytes, more than its node counts");
     }
     return true;
   }
@@ -303,7 +303,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   /** Hands over a failure after what came before it, for which the reader has as long as for an open stream. */
   private void fail(BoroughException cause) {
     assert onThreadOf(context);
-    assert over.get() && !streams.has(this) || Invariants.broken("a stream fails for its reader while it is open");
+    assert over.get() && !streams.has(this) || broken("a stream fails for its reader while it is open");
     failure = cause;
     deliver();
     if (!unread.isEmpty()) {
@@ -329,7 +329,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     }
     handled = unread.remove();
     assert nextSeq > unread.size()
-        || Invariants.broken("a stream delivers more frames than the " + nextSeq + " that have come");
+        || broken("a stream delivers more frames than the " + nextSeq + " that have come");
     return handled.bytes();
   }
 
@@ -341,7 +341,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     long total = window.consume(length, streams.windowBytes(peer));
     assert checkUnread();
     assert !isDone() || window.held() == 0
-        || Invariants.broken("a stream that is done holds frames for " + window.held());
+        || broken("a stream that is done holds frames for " + window.held());
     if (total >= 0 && !over.get() && !endSeen) {
       streams.sendMessage(peer, new StreamCredit(streamId, total));
       progress();
@@ -392,7 +392,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
 
   private void finish() {
     assert window.held() == 0
-        || Invariants.broken("a stream ends before frames for " + window.held() + " were delivered");
+        || broken("a stream ends before frames for " + window.held() + " were delivered");
     if (failure != null) {
       streams.letGo(this);
       if (cutOff) {

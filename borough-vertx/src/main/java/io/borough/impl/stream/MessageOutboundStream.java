@@ -1,5 +1,6 @@
 package io.borough.impl.stream;
 
+import static io.borough.impl.invariant.Invariants.broken;
 import static io.borough.impl.invariant.Invariants.onThreadOf;
 
 import io.borough.error.BoroughException;
@@ -10,7 +11,6 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.flow.Reading;
 import io.borough.impl.flow.Releasable;
 import io.borough.impl.flow.Sources;
-import io.borough.impl.invariant.Invariants;
 import io.borough.impl.message.StreamMessages.StreamData;
 import io.borough.impl.message.StreamMessages.StreamEnd;
 import io.borough.impl.message.StreamMessages.StreamReset;
@@ -341,7 +341,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     if (sourceFailure != null) {
       giveUp(failureMapper.apply(sourceFailure));
     } else if (sourceEnded) {
-      assert firstOffset == 0 || Invariants.broken("a stream ends within a buffer");
+      assert firstOffset == 0 || broken("a stream ends within a buffer");
       progress();
       emit(new StreamEnd(streamId, seq));
     } else if (!examining && credit.available() > 0) {
@@ -363,11 +363,11 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   /** Sends a frame or the end. */
   private void emit(WireMessage message) {
     assert onThreadOf(context);
-    assert !endSent || Invariants.broken("a stream sends after its end");
+    assert !endSent || broken("a stream sends after its end");
     assert state.get() != State.WAITING && !isUnused()
-        || Invariants.broken("a stream sends before its reader has asked");
+        || broken("a stream sends before its reader has asked");
     assert credit.hasPaidFor(seq)
-        || Invariants.broken("a stream has sent " + seq + " frames, and has not paid for all");
+        || broken("a stream has sent " + seq + " frames, and has not paid for all");
     endSent = message instanceof StreamEnd;
     streams.sendMessage(peer, message);
   }
@@ -401,7 +401,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   }
 
   /** Handles that the other side abandoned the stream or was lost. Thread: any. */
-  void broken(BoroughException failure) {
+  void peerEnded(BoroughException failure) {
     if (over()) {
       end(failure);
     }
@@ -426,8 +426,8 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
 
   private boolean isGone() {
     assert state.get().hasEnded() && !streams.has(this)
-        || Invariants.broken("a stream reports its end while it is open");
-    assert !ended.future().isComplete() || Invariants.broken("a stream ends twice for its sender");
+        || broken("a stream reports its end while it is open");
+    assert !ended.future().isComplete() || broken("a stream ends twice for its sender");
     return true;
   }
 

@@ -324,12 +324,12 @@ public final class MessageStreams implements StreamTransport {
     if (reset.fromWriter()) {
       MessageInboundStream reader = receiving.get(key);
       if (reader != null) {
-        reader.broken(failure);
+        reader.peerEnded(failure);
       }
     } else {
       MessageOutboundStream writer = sending.get(key);
       if (writer != null) {
-        writer.broken(failure);
+        writer.peerEnded(failure);
       }
     }
   }

@@ -68,7 +68,7 @@ class SameNodeStreamsTest extends StreamTransportContract {
     MessageInboundStream stream = (MessageInboundStream) receive(send(new SilentSource()).streamId(), context);
     on(context, () -> stream.handler(bytes -> { }));
     on(context, () -> {
-      context.runOnContext(next -> stream.broken(ErrorCode.STREAM_RESET.failure("on purpose")));
+      context.runOnContext(next -> stream.peerEnded(ErrorCode.STREAM_RESET.failure("on purpose")));
       action.accept(stream);
       return stream;
     });
