@@ -66,10 +66,11 @@ final class FeatureCalls {
     this.client = client;
   }
 
-  /** Returns the flags of {@code borough node} that deploy the actors, followed by these. */
+  /** Returns the flags of {@code borough node} that deploy the actors and the handler, followed by these. */
   static String[] flags(String... more) {
     return Stream.concat(Stream.of("--actor", "counter/*=" + CountingActor.class.getName(),
-        "--actor", "errands/*=" + Errands.Actor.class.getName()), Stream.of(more)).toArray(String[]::new);
+        "--actor", "errands/*=" + Errands.Actor.class.getName(), "--handler", EchoHandler.class.getName()),
+        Stream.of(more)).toArray(String[]::new);
   }
 
   /** Sends the request of a steady load that has sent so many. Fails if a turn was lost or doubled. Any thread. */
@@ -101,6 +102,7 @@ final class FeatureCalls {
     }
     streamThroughAService();
     exchange();
+    requestIdempotently();
     erase();
     schedule();
     callAsSomebody();
@@ -205,6 +207,14 @@ final class FeatureCalls {
         String all = await(keys.collect(Collectors.mapping(Buffer::toString, Collectors.joining())));
         assertThat(all).isEqualTo("abc");
       });
+    }
+  }
+
+  /** The request has a further field at its end, which an earlier leader skips. */
+  private void requestIdempotently() {
+    RequestOptions options = new RequestOptions(PATIENT).setIdempotent(true);
+    for (int i = 0; i < 10; i++) { // some partitions lie in every shard
+      assertThat(await(client.request("repeated-" + i, Payload.of("a"), options)).<String>body()).isEqualTo("a");
     }
   }
 
