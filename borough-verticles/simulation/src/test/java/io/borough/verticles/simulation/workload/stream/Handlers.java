@@ -43,6 +43,7 @@ final class Handlers {
       Vertx vertx = Vertx.currentContext().owner();
       return vertx.undeploy(deployment).compose(gone -> vertx.timer(1 + users.random().nextInt(300)))
           .compose(waited -> deploy(node))
+          .<Void>mapEmpty() // a deployment's id depends on the other runs of this JVM, and must not reach the trace
           .recover(cause -> Callers.isUp(users, node) ? Future.failedFuture(cause) : Future.succeededFuture());
     });
   }
