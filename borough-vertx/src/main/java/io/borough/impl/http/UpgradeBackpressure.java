@@ -42,7 +42,7 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
   private static final String REMEDY = ". Create the server with HttpServerOptions.setHttp2ClearTextEnabled(false)";
   private static final long WAITING_BYTES = 256L * 1_024;
   private static final EscapingLog LOG = new EscapingLog(UpgradeBackpressure.class);
-  private static final LogLimiter LINES = new LogLimiter(1, Duration.ofMinutes(1));
+  private static final LogLimiter LINES = new LogLimiter(2, Duration.ofMinutes(1));
 
   private final HttpServerRequest request;
   private final Channel channel; // null for a request that cannot have upgraded its connection
@@ -180,7 +180,7 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
   }
 
   private void refuse(BoroughException failure) {
-    if (LINES.allows()) {
+    if (LINES.allowsDistinct(failure.code().name())) {
       LOG.warn("A request is refused: " + failure.getMessage());
     }
     refusalHandler.handle(failure);
