@@ -215,6 +215,9 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
     atMost("maxBatchBytes", batchBytes, "stream.maxOutboxBytes", stream.getMaxOutboxBytes());
     atMost("stream.maxFrameBytes", stream.getMaxFrameBytes(), "stream.windowBytes", stream.getWindowBytes());
     atMost("stream.windowBytes", stream.getWindowBytes(), "stream.peerBudgetBytes", stream.getPeerBudgetBytes());
+    if (stream.getMaxWindowBytes() > 0) {
+      atMost("stream.windowBytes", stream.getWindowBytes(), "stream.maxWindowBytes", stream.getMaxWindowBytes());
+    }
     atMost("twice stream.pingMs", 2 * stream.getPingMs(), "stream.idleTimeoutMs", stream.getIdleTimeoutMs());
     atMost("placement.downAfterMs", placement.getDownAfterMs(),
         "placement.replaceAfterMs", placement.getReplaceAfterMs());

@@ -9,6 +9,9 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
   /** 256 KiB: keeps a link of 1 Gbit/s with 2 ms of delay busy. */
   public static final int DEFAULT_WINDOW_BYTES = 256 * Checks.KIB;
 
+  /** 0: the default window may grow to 2 MiB, and a window of another size is meant as it is. */
+  public static final int DEFAULT_MAX_WINDOW_BYTES = 0;
+
   /** 64 KiB: small enough that a large stream does not hold up the requests beside it. */
   public static final int DEFAULT_MAX_FRAME_BYTES = 64 * Checks.KIB;
 
@@ -39,6 +42,8 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Integer> WINDOW_BYTES =
       SCHEMA.int32("windowBytes", DEFAULT_WINDOW_BYTES, 4 * Checks.KIB, 64 * Checks.MIB);
+  private static final Option<Integer> MAX_WINDOW_BYTES =
+      SCHEMA.int32("maxWindowBytes", DEFAULT_MAX_WINDOW_BYTES, 0, 64 * Checks.MIB);
   private static final Option<Integer> MAX_FRAME_BYTES =
       SCHEMA.int32("maxFrameBytes", DEFAULT_MAX_FRAME_BYTES, Checks.KIB, Checks.MIB);
   private static final Option<Long> PEER_BUDGET_BYTES =
@@ -80,15 +85,16 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
     super(SCHEMA, json);
   }
 
-  /** {@return the largest number of bytes of a stream that its reader has not consumed yet; bytes, 4 KiB to 64 MiB} */
+  /** {@return the window with which a stream begins; bytes, 4 KiB to 64 MiB} */
   public int getWindowBytes() {
     return get(WINDOW_BYTES);
   }
 
   /**
-   * Sets the largest number of bytes of a stream that its reader has not consumed yet.
+   * Sets the window with which a stream begins: how many of its bytes may be sent that its reader has not consumed yet.
    *
-   * <p>Must not be less than {@code maxFrameBytes}.
+   * <p>Must not be less than {@code maxFrameBytes}. A window of another size than the default grows only if {@link
+   * #setMaxWindowBytes} says so.
    *
    * @param windowBytes bytes, 4 KiB to 64 MiB; 256 KiB by default
    * @return this
@@ -96,6 +102,25 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
    */
   public StreamOptions setWindowBytes(int windowBytes) {
     return set(WINDOW_BYTES, windowBytes);
+  }
+
+  /** {@return the size to which a window may grow on sockets; bytes, 0 to 64 MiB} */
+  public int getMaxWindowBytes() {
+    return get(MAX_WINDOW_BYTES);
+  }
+
+  /**
+   * Sets the size to which the window of a stream may grow on sockets, while its reader keeps up.
+   *
+   * <p>Must be 0, or not less than {@code windowBytes}. The option of the reader's node counts.
+   *
+   * @param maxWindowBytes bytes, up to 64 MiB; 0, the default, is 2 MiB if {@code windowBytes} has its default value,
+   *     and otherwise {@code windowBytes}
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  public StreamOptions setMaxWindowBytes(int maxWindowBytes) {
+    return set(MAX_WINDOW_BYTES, maxWindowBytes);
   }
 
   /** {@return the largest size of a frame of a stream; bytes, 1 KiB to 1 MiB} */

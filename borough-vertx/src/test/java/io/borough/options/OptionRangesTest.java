@@ -66,6 +66,7 @@ class OptionRangesTest {
         arguments("scanPageBytes", storage, KIB, 4 * MIB), arguments("minFreeBytes", storage, 0, 1_024 * GIB),
         arguments("scrubBytesPerSecond", storage, 0, 16 * GIB),
         arguments("windowBytes", stream, 4 * KIB, 64 * MIB), arguments("maxFrameBytes", stream, KIB, MIB),
+        arguments("maxWindowBytes", stream, 0, 64 * MIB),
         arguments("peerBudgetBytes", stream, 64 * KIB, 4 * GIB), arguments("maxStreams", stream, 1, 1_000_000),
         arguments("pingMs", stream, 50, 600_000), arguments("idleTimeoutMs", stream, 100, 3_600_000),
         arguments("unreadTimeoutMs", stream, 100, 86_400_000),
@@ -167,6 +168,7 @@ class OptionRangesTest {
     misfit("raft.maxQueuedBytes", options -> options.getRaft().setMaxQueuedBytes(MIB));
     misfit("stream.maxOutboxBytes", options -> options.getStream().setMaxOutboxBytes(MIB));
     misfit("stream.windowBytes", options -> options.getStream().setMaxFrameBytes(512 * 1_024));
+    misfit("stream.maxWindowBytes", options -> options.getStream().setMaxWindowBytes(128 * 1_024));
     misfit("stream.peerBudgetBytes", options -> options.getStream().setPeerBudgetBytes(128 * KIB));
     misfit("backup.everyMs", options -> options.getBackup().setEveryMs(60_000));
     misfit("backup.everyMs", options -> options.getBackup().setTo("backups").setEveryMs(6));

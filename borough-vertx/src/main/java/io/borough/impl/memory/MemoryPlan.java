@@ -26,6 +26,9 @@ public record MemoryPlan(long heapBytes) {
   /** The unread bytes of streams. Past this share every stream gets the least window, so that calls find capacity. */
   public static final double UNREAD_STREAMS_SHARE = 0.25;
 
+  /** What the windows of streams have grown by. Readers that stall keep it, and leave the others their usual windows. */
+  public static final double WINDOW_GROWTH_SHARE = 0.125;
+
   /** The writes of open turns, which leave capacity for the calls that commit them. */
   public static final double TURN_WRITES_SHARE = 0.25;
 

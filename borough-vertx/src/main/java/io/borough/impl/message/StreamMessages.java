@@ -15,7 +15,7 @@ public sealed interface StreamMessages extends RecordMessage {
   record StreamData(long streamId, long seq, Buffer bytes) implements StreamMessages {
     @Override
     public void writeTo(WireWriter wire) {
-      wire.int64(streamId).int64(seq).sharedBytes(bytes);
+      wire.int64(streamId).int64(seq).sharedPiece(bytes);
     }
 
     static StreamData readFrom(WireReader wire) {

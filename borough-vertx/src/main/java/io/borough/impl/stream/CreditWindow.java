@@ -5,8 +5,8 @@ import static io.borough.impl.invariant.Invariants.broken;
 /**
  * The reader's side of a stream's credit: how much the writer may send.
  *
- * <p>Each frame costs {@link SendCredit#cost}. More is granted when half a window was consumed. The window may change
- * each time; after it has shrunk, nothing is granted until the bytes in flight fit into it again. Not thread-safe.
+ * <p>Each frame costs {@link SendCredit#cost}. The window may change with each frame; after it has shrunk, nothing is
+ * granted until the bytes in flight fit into it again. Not thread-safe.
  */
 final class CreditWindow {
   private long granted;
@@ -41,11 +41,11 @@ final class CreditWindow {
         || broken("a window has consumed " + consumed + " of " + received + " received and " + granted + " granted");
   }
 
-  /** Counts a consumed frame; returns the total to grant now, or -1 when the change is too small for a message. */
-  long consume(int bytes, long windowBytes) {
+  /** Counts a consumed frame; returns the total to grant now, or -1 when that would add less than the least grant. */
+  long consume(int bytes, long windowBytes, long leastGrant) {
     discard(bytes);
     long next = consumed + windowBytes;
-    if (next - granted < windowBytes / 2) {
+    if (next - granted < leastGrant) {
       return -1;
     }
     assert next >= granted || broken("a grant falls from " + granted + " to " + next);

@@ -48,6 +48,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   private volatile long askedNanos; // when the reader last began or ceased to ask for something
 
   private final CreditWindow window = new CreditWindow();
+  private final WindowGrowth growth;
   private final Queue<Received> unread = new ArrayDeque<>(); // as many bytes as were granted
   private Received handled; // which the handler has now, or null
   private StreamHasher hasher; // null for none
@@ -69,6 +70,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     this.ticker = streams.ticker();
     this.askedNanos = ticker.nanos();
     this.reportedNanos = askedNanos;
+    this.growth = streams.newGrowth(peer, askedNanos);
   }
 
   BusId peer() {
@@ -338,7 +340,9 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     int length = handled.length();
     handled = null;
     streams.consumed(length);
-    long total = window.consume(length, streams.windowBytes(peer));
+    long base = streams.windowBytes(peer);
+    growth.consumed(SendCredit.cost(length), unread.isEmpty(), base, ticker.nanos());
+    long total = window.consume(length, base + growth.bytes(), growth.leastGrant(base));
     assert checkUnread();
     assert !isDone() || window.held() == 0
         || broken("a stream that is done holds frames for " + window.held());
@@ -441,8 +445,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     }
     streams.removeAndReset(() -> streams.remove(this), peer,
         new StreamReset(streamId, false, cause.code().number(), cause.getMessage()));
-    Contexts.removeCloseHook(context, this);
-    ended.complete();
+    reportEnd();
     return true;
   }
 
@@ -452,8 +455,13 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
       return false;
     }
     streams.remove(this);
+    reportEnd();
+    return true;
+  }
+
+  private void reportEnd() {
+    growth.close();
     Contexts.removeCloseHook(context, this);
     ended.complete();
-    return true;
   }
 }

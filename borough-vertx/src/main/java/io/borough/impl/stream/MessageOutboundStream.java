@@ -16,6 +16,7 @@ import io.borough.impl.message.StreamMessages.StreamEnd;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
+import io.borough.impl.wire.WireWriter;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
@@ -372,7 +373,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     streams.sendMessage(peer, message);
   }
 
-  /** Returns at most that many bytes: part of the first buffer, or the first buffer and those after it that fit. */
+  /** Returns at most that many bytes: all or part of the first buffer, or several small buffers in one. */
   private Buffer nextFrame(int maxBytes) {
     Buffer first = unsent.peek();
     int left = first.length() - firstOffset;
@@ -384,14 +385,27 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     poll();
     Buffer whole = firstOffset == 0 ? first : first.slice(firstOffset, first.length());
     firstOffset = 0;
-    if (unsent.isEmpty() || left + unsent.peek().length() > maxBytes) {
+    int length = joinedLength(left, maxBytes);
+    if (length == left) {
       return whole;
     }
-    Buffer joined = Buffer.buffer(maxBytes).appendBuffer(whole);
-    while (!unsent.isEmpty() && joined.length() + unsent.peek().length() <= maxBytes) {
+    Buffer joined = Buffer.buffer(length).appendBuffer(whole);
+    while (joined.length() < length) {
       joined.appendBuffer(poll());
     }
     return joined;
+  }
+
+  /** Returns the length of a buffer together with the next ones that fit. Large buffers are not worth the copy. */
+  private int joinedLength(int firstBytes, int maxBytes) {
+    int length = firstBytes;
+    for (Buffer next : unsent) {
+      if (Math.max(firstBytes, next.length()) >= WireWriter.MIN_SHARED_BYTES || length + next.length() > maxBytes) {
+        break;
+      }
+      length += next.length();
+    }
+    return length;
   }
 
   private Buffer poll() {

@@ -49,6 +49,7 @@ import java.util.function.Consumer;
  */
 public final class MessageStreams implements StreamTransport {
   private static final int MIN_WINDOW_BYTES = 16 * 1024;
+  private static final int USUAL_MAX_WINDOW_BYTES = 2 << 20; // a gigabyte a second, with a round trip of 2 ms
   private static final int LOOKS = 10; // checks for unread streams within their time-out
   private static final EscapingLog LOG = new EscapingLog(MessageStreams.class);
 
@@ -65,6 +66,7 @@ public final class MessageStreams implements StreamTransport {
   private final Map<BusId, Integer> receivingFrom = new ConcurrentHashMap<>(); // how many streams
   private final LongAdder receivedBytes = new LongAdder();
   private final ByteBudget.Account unread;
+  private final GrowthPool growth;
   private volatile long unreadTimer = -1; // no timer: Vert.x counts them from 0
 
   private record Key(BusId peer, long streamId) {}
@@ -75,6 +77,7 @@ public final class MessageStreams implements StreamTransport {
     this.broken = messenger.ticker().environment().newConcurrentSet();
     this.options = options;
     this.unread = messenger.budget().account(MemoryPlan.UNREAD_STREAMS_SHARE);
+    this.growth = new GrowthPool(messenger.budget(), options.getPeerBudgetBytes());
   }
 
   Ticker ticker() {
@@ -221,9 +224,26 @@ public final class MessageStreams implements StreamTransport {
     broken.remove(stream);
   }
 
-  /** Returns the window of one stream from a node: its share of what may be in flight between the two. */
+  /**
+   * Returns the growth of a new stream's window. Only sockets gain by it: within a node nothing is in flight, and on the
+   * event bus's connection a large window would hold up the requests.
+   */
+  WindowGrowth newGrowth(BusId peer, long nowNanos) {
+    boolean onSockets = !messenger.carrier().sharesConnections() && !peer.equals(messenger.busId());
+    return new WindowGrowth(growth, peer, onSockets ? maxWindowBytes() : 0, nowNanos);
+  }
+
+  private long maxWindowBytes() {
+    if (options.getMaxWindowBytes() > 0) {
+      return options.getMaxWindowBytes();
+    }
+    return options.getWindowBytes() == StreamOptions.DEFAULT_WINDOW_BYTES ? USUAL_MAX_WINDOW_BYTES : 0;
+  }
+
+  /** Returns the base of the window of a stream from a node: its share of what may be in flight between the two. */
   long windowBytes(BusId peer) {
-    long share = options.getPeerBudgetBytes() / Math.max(1, receivingFrom.getOrDefault(peer, 1));
+    long share = (options.getPeerBudgetBytes() - growth.lentFor(peer))
+        / Math.max(1, receivingFrom.getOrDefault(peer, 1));
     long least = Math.min(MIN_WINDOW_BYTES, options.getWindowBytes());
     return unread.isFull() ? least : Math.max(least, Math.min(options.getWindowBytes(), share));
   }

@@ -19,11 +19,13 @@ import java.util.function.BiConsumer;
  * instead, which changes no length, position or result. Not thread-safe.
  */
 public final class WireWriter {
+  /** Fewer bytes are cheaper to copy than to share. */
+  public static final int MIN_SHARED_BYTES = 8 << 10;
+
   private static final VarHandle INT16 = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   private static final int SPARE_BYTES = 64; // the few fields that follow a large one do not double the array
-  private static final int MIN_SHARED_BYTES = 8 << 10; // fewer are cheaper to copy
 
   private byte[] bytes;
   private int length; // of what the array holds
@@ -126,6 +128,18 @@ public final class WireWriter {
     ByteBuf view = NettyBuffers.view(value);
     return view.hasArray() && view.array().length <= value.length() + SPARE_BYTES
         ? share(view.array(), view.arrayOffset(), value.length()) : bytes(value);
+  }
+
+  /**
+   * Appends as {@link #bytes(Buffer)} does, but may keep the buffer's array, however large that is. The buffer must not
+   * change afterwards. This suits the pieces of a stream, whose other pieces keep the array in any case.
+   */
+  public WireWriter sharedPiece(Buffer value) {
+    if (value.length() < MIN_SHARED_BYTES) {
+      return bytes(value);
+    }
+    ByteBuf view = NettyBuffers.view(value);
+    return view.hasArray() ? share(view.array(), view.arrayOffset(), value.length()) : bytes(value);
   }
 
   private WireWriter share(byte[] source, int offset, int count) {

@@ -55,7 +55,8 @@ class CreditTest {
             if (!unread.isEmpty()) {
               unreadCost -= SendCredit.cost(unread.element());
               consumed += SendCredit.cost(unread.element());
-              long grant = window.consume(unread.poll(), 1_024 + random.nextInt(largest - 1_023));
+              int size = 1_024 + random.nextInt(largest - 1_023);
+              long grant = window.consume(unread.poll(), size, size / 2);
               if (grant >= 0) {
                 granted = grant;
                 grants.add(grant);
@@ -91,7 +92,7 @@ class CreditTest {
         }
         long last = -1;
         while (!unread.isEmpty()) {
-          last = Math.max(last, window.consume(unread.poll(), size)); // all but the last are lost
+          last = Math.max(last, window.consume(unread.poll(), size, size / 2)); // all but the last are lost
         }
         credit.grant(last);
         assertThat(++rounds).as("rounds without an end").isLessThan(TOTAL);

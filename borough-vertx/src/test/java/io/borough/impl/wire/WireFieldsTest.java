@@ -42,6 +42,15 @@ class WireFieldsTest {
     assertThat(shared.copiedLength()).as("only the small part of an array is copied").isBetween(10_000, 11_000);
   }
 
+  @Test
+  void aPieceOfAStreamIsSharedHoweverLargeItsArrayIs() {
+    Buffer piece = Buffer.buffer(new byte[1 << 20]).setInt(70_000, 7).slice(65_536, 131_072);
+    WireWriter shared = new WireWriter().sharedPiece(piece);
+
+    assertThat(shared.copiedLength()).isEqualTo(Integer.BYTES);
+    assertThat(shared.toBytes()).isEqualTo(new WireWriter().bytes(piece).toBytes());
+  }
+
   /** Formats are pinned by their bytes: big-endian, lengths of 32 bits. */
   @Test
   void fieldsAreTheseBytes() {

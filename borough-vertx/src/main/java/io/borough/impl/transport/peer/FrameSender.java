@@ -16,6 +16,7 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.transport.frame.FrameWriter;
+import io.borough.impl.transport.frame.Lane;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
 import io.vertx.core.Context;
@@ -40,6 +41,8 @@ import java.util.function.Consumer;
  */
 final class FrameSender {
   private static final long LEAST_WINDOW = 16 << 10; // in flight for each of many streams
+  /** A reader gets nothing of a frame before all of it has come. With small frames it reads while its writer writes. */
+  private static final int STREAM_FRAME_BYTES = 256 << 10;
 
   private final Context context;
   private final ConnectionTable table;
@@ -278,7 +281,8 @@ final class FrameSender {
   }
 
   private void flushIfFull(PeerLane lane) {
-    if (lane.hasFrame() && lane.frame().length() >= FrameWriter.MAX_FRAME_BYTES) {
+    int fullBytes = lane.number() == Lane.STREAMS.ordinal() ? STREAM_FRAME_BYTES : FrameWriter.MAX_FRAME_BYTES;
+    if (lane.hasFrame() && lane.frame().length() >= fullBytes) {
       flush(lane);
     }
   }

@@ -26,6 +26,7 @@ import io.borough.verticles.simulation.workload.state.KeyValues;
 import io.borough.verticles.simulation.workload.state.LateWrites;
 import io.borough.verticles.simulation.workload.state.Programs;
 import io.borough.verticles.simulation.workload.state.RawWrites;
+import io.borough.verticles.simulation.workload.stream.BulkStreams;
 import io.borough.verticles.simulation.workload.stream.Downloads;
 import io.borough.verticles.simulation.workload.stream.Exchanges;
 import io.borough.verticles.simulation.workload.stream.IdempotentSends;
@@ -53,6 +54,7 @@ public final class Workloads {
     return List.of(
         new Backups(),
         new Blobs(),
+        new BulkStreams(),
         new Checkouts(),
         new Circles(),
         new Counts(),

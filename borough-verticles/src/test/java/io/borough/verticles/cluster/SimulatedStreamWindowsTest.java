@@ -1,0 +1,138 @@
+package io.borough.verticles.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Channel;
+import io.borough.Payload;
+import io.borough.Request;
+import io.borough.options.RequestOptions;
+import io.borough.options.StreamOptions;
+import io.borough.testing.ListStream;
+import io.borough.testing.NodeTest;
+import io.borough.testing.PacedReader;
+import io.borough.verticles.simulation.Scenario;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A window follows its reader. Its size shows in the bytes that wait for a reader which has stalled. */
+@NodeTest
+class SimulatedStreamWindowsTest {
+  private static final int MIB = 1 << 20;
+  private static final int BASE = StreamOptions.DEFAULT_WINDOW_BYTES;
+  private static final Buffer PIECE = Buffer.buffer(new byte[MIB]);
+  private static final LongUnaryOperator FAST_START = bytes -> bytes < 4 * MIB ? 0 : PacedReader.STALL;
+
+  @RegisterExtension
+  private final Scenario scenario = new Scenario();
+
+  private SimulatedCluster cluster;
+  private SimulatedNode client;
+
+  private void start(Consumer<StreamOptions> options) {
+    cluster = scenario.cluster().options(all -> options.accept(all.setShards(1).getStream()))
+        .onStart(node -> Future.succeededFuture(node.borough().requestHandler(this::serve))).start(1);
+    client = cluster.addClient();
+    scenario.await(scenario.borough(client).partition("any").get(Buffer.buffer("key")));
+  }
+
+  /** Replies with a film, or with the request's stream through a channel. */
+  private Future<Payload> serve(Request request) {
+    if (request.payload().streamNames().isEmpty()) {
+      return Future.succeededFuture(Payload.of(null).stream("body", film()));
+    }
+    Channel<Buffer> echo = Channel.create();
+    echo.setWriteQueueMaxSize(1);
+    request.payload().stream("body").pipeTo(echo);
+    return Future.succeededFuture(Payload.of(null).stream("body", echo.reader()));
+  }
+
+  private static ListStream<Buffer> film() {
+    return new ListStream<>(Collections.nCopies(12, PIECE), null);
+  }
+
+  private PacedReader download(SimulatedNode caller, LongUnaryOperator pauses) {
+    return scenario.await(caller.call(node -> node.request("film", Payload.of(null))
+        .map(reply -> new PacedReader(reply.stream("body"), pauses))));
+  }
+
+  private long unreadLater(SimulatedNode node) {
+    cluster.world().runFor(Duration.ofSeconds(5));
+    return node.streams().stats().unreadBytes();
+  }
+
+  @Test
+  void aWindowGrowsForAFastReaderAndItsBytesReturnWhenTheReaderCloses() {
+    start(options -> { });
+    PacedReader reader = download(client, FAST_START);
+
+    long unread = unreadLater(client);
+    assertThat(unread).isBetween((long) MIB, 2L * MIB);
+    assertThat(client.messenger().budget().reserved() - unread).as("the growth").isEqualTo(2 * MIB - BASE);
+    scenario.await(client.call(node -> reader.close()));
+    assertThat(client.messenger().budget().reserved()).isZero();
+  }
+
+  @Test
+  void aWindowShrinksWhenItsReaderSlowsDown() {
+    start(options -> { });
+    PacedReader reader = download(client, bytes -> bytes < 4 * MIB ? 0 : bytes < 10 * MIB ? 30 : PacedReader.STALL);
+
+    assertThat(unreadLater(client)).isBetween(1L, (long) BASE).isEqualTo(client.messenger().budget().reserved());
+    assertThat(reader.bytes()).isGreaterThanOrEqualTo(10 * MIB);
+  }
+
+  /** The upload moves only when the writer of the reply gets credit, and a whole window takes the reader half a minute. */
+  @Test
+  void aShrinkingWindowLetsNoStreamBehindItsWriterTimeOut() {
+    start(options -> { });
+    RequestOptions idle = new RequestOptions().setIdleTimeoutMs(5_000);
+    Payload upload = Payload.of(null).stream("body", film());
+    PacedReader reader = scenario.await(client.call(node -> node.request("echo", upload, idle).map(reply ->
+        new PacedReader(reply.stream("body"), bytes -> bytes > 4 * MIB && bytes < 7 * MIB ? 1_000 : 0))));
+
+    scenario.await(reader.ended());
+    assertThat(reader.bytes()).isEqualTo(12 * MIB);
+  }
+
+  @Test
+  void aWindowOfAnotherSizeThanTheDefaultStaysAsItIs() {
+    start(options -> options.setWindowBytes(BASE / 2));
+    download(client, FAST_START);
+
+    assertThat(unreadLater(client)).isBetween(1L, BASE / 2L);
+  }
+
+  @Test
+  void aWindowGrowsAsFarAsItsOptionSays() {
+    start(options -> options.setWindowBytes(BASE / 2).setMaxWindowBytes(MIB));
+    download(client, FAST_START);
+
+    assertThat(unreadLater(client)).isBetween(MIB / 2L, (long) MIB);
+  }
+
+  @Test
+  void aWindowWithinOneNodeDoesNotGrow() {
+    start(options -> { });
+    download(cluster.node(0), FAST_START);
+
+    assertThat(unreadLater(cluster.node(0))).isBetween(1L, (long) BASE);
+  }
+
+  @Test
+  void theGrowthReturnsWhenTheWritersNodeDies() {
+    start(options -> { });
+    download(client, FAST_START);
+    long unread = unreadLater(client);
+    cluster.node(0).crash();
+
+    scenario.until(Duration.ofSeconds(30), () -> client.messenger().budget().reserved() == unread);
+  }
+}
