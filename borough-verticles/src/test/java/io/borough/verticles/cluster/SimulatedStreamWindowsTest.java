@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SimulatedStreamWindowsTest {
   private static final int MIB = 1 << 20;
   private static final int BASE = StreamOptions.DEFAULT_WINDOW_BYTES;
-  private static final Buffer PIECE = Buffer.buffer(new byte[MIB]);
+  private static final List<Buffer> FILM = Collections.nCopies(12, Buffer.buffer(new byte[MIB]));
+  private static final RequestOptions IDLE = new RequestOptions().setIdleTimeoutMs(10_000);
   private static final LongUnaryOperator FAST_START = bytes -> bytes < 4 * MIB ? 0 : PacedReader.STALL;
 
   @RegisterExtension
@@ -43,19 +45,17 @@ class SimulatedStreamWindowsTest {
     scenario.await(scenario.borough(client).partition("any").get(Buffer.buffer("key")));
   }
 
-  /** Replies with a film, or with the request's stream through a channel. */
+  /** Replies with a film, which the partition "relay" gets by a request of its own. */
   private Future<Payload> serve(Request request) {
-    if (request.payload().streamNames().isEmpty()) {
-      return Future.succeededFuture(Payload.of(null).stream("body", film()));
+    if (!request.partition().name().equals("relay")) {
+      return Future.succeededFuture(Payload.of(null).stream("body", new ListStream<>(FILM, null)));
     }
-    Channel<Buffer> echo = Channel.create();
-    echo.setWriteQueueMaxSize(1);
-    request.payload().stream("body").pipeTo(echo);
-    return Future.succeededFuture(Payload.of(null).stream("body", echo.reader()));
-  }
-
-  private static ListStream<Buffer> film() {
-    return new ListStream<>(Collections.nCopies(12, PIECE), null);
+    return cluster.node(0).borough().request("film", Payload.of(null), IDLE).map(film -> {
+      Channel<Buffer> relay = Channel.create();
+      relay.setWriteQueueMaxSize(1);
+      film.stream("body").pipeTo(relay);
+      return Payload.of(null).stream("body", relay.reader());
+    });
   }
 
   private PacedReader download(SimulatedNode caller, LongUnaryOperator pauses) {
@@ -89,13 +89,11 @@ class SimulatedStreamWindowsTest {
     assertThat(reader.bytes()).isGreaterThanOrEqualTo(10 * MIB);
   }
 
-  /** The upload moves only when the writer of the reply gets credit, and a whole window takes the reader half a minute. */
+  /** The relay reads on only when it gets credit, and a grown window takes the slow reader half a minute. */
   @Test
   void aShrinkingWindowLetsNoStreamBehindItsWriterTimeOut() {
     start(options -> { });
-    RequestOptions idle = new RequestOptions().setIdleTimeoutMs(5_000);
-    Payload upload = Payload.of(null).stream("body", film());
-    PacedReader reader = scenario.await(client.call(node -> node.request("echo", upload, idle).map(reply ->
+    PacedReader reader = scenario.await(client.call(node -> node.request("relay", Payload.of(null)).map(reply ->
         new PacedReader(reply.stream("body"), bytes -> bytes > 4 * MIB && bytes < 7 * MIB ? 1_000 : 0))));
 
     scenario.await(reader.ended());
