@@ -1,6 +1,6 @@
 package io.borough.verticles.bench.comparison;
 
-/** A work that both Borough and plain Vert.x can do. */
+/** A work that both sides of a {@link Comparison} can do. */
 public enum ComparedWork {
   /** Streams chunks of 64 KiB to a handler; beside the body of an HTTP/2 request. */
   STREAM("bytes"),
@@ -15,7 +15,9 @@ public enum ComparedWork {
   /** Reads a blob from the other process; beside a local {@code AsyncFile}. */
   GETBLOB("bytes"),
   /** Stores a blob in the other process; beside a local {@code AsyncFile} that is synced after each MiB. */
-  PUTBLOB("bytes");
+  PUTBLOB("bytes"),
+  /** Has a handler answer each item of 100 bytes in an exchange; beside a {@link DuplexStream} on Borough. */
+  EXCHANGE("items");
 
   private final String unit;
 
@@ -26,6 +28,11 @@ public enum ComparedWork {
   /** Returns the unit that is counted. */
   String unit() {
     return unit;
+  }
+
+  /** Returns the name of the other side in the report. */
+  String otherSide() {
+    return this == EXCHANGE ? "duplex" : "vertx";
   }
 
   /** Returns whether plain Vert.x needs a clustered event bus for the work. */

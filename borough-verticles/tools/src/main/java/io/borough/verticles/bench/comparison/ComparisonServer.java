@@ -12,16 +12,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/** The other process of a {@link Comparison}: a data node and the plain servers, on one Vert.x. */
+/** A further process of a {@link Comparison}: a data node and the plain servers, on one Vert.x. */
 public final class ComparisonServer {
   static final String HOST = "127.0.0.1";
 
   private ComparisonServer() {}
 
   /**
-   * Prints its ports as a line of JSON, and serves until its input ends.
+   * Prints its id and its ports as a line of JSON, and serves until its input ends.
    *
-   * @param arguments the data folder, the transport, and whether the Vert.x is clustered
+   * @param arguments the node's options as JSON, whether the Vert.x is clustered, and the members that it joins
    */
   public static void main(String[] arguments) throws IOException {
     Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
@@ -30,18 +30,17 @@ public final class ComparisonServer {
     });
     FreePorts free = new FreePorts(HOST);
     int clusterPort = free.choose("port", 0, 0);
-    Vertx vertx = Boolean.parseBoolean(arguments[2])
-        ? LoopbackVertx.open(clusterPort, List.of()).await() : Vertx.vertx();
-    BoroughOptions options = new BoroughOptions().setDataDir(arguments[0]).setHost(HOST)
-        .setTransport(Transport.valueOf(arguments[1]));
+    Vertx vertx = Boolean.parseBoolean(arguments[1])
+        ? LoopbackVertx.open(clusterPort, List.of(arguments).subList(2, arguments.length)).await() : Vertx.vertx();
+    BoroughOptions options = new BoroughOptions(new JsonObject(arguments[0]));
     if (options.getTransport() == Transport.SOCKETS) {
       options.setPort(free.choose("port", 0, 0));
     }
     Borough node = Borough.create(vertx, options);
     node.start(() -> node.deploy(BoroughContender.Server::new, new DeploymentOptions())).await();
-    VertxContender.Server plain = new VertxContender.Server();
+    VertxContender.Server plain = new VertxContender.Server(options.getSecurity());
     vertx.deployVerticle(plain).await();
-    System.out.println(new JsonObject()
+    System.out.println(new JsonObject().put("nodeId", node.nodeId())
         .put("port", options.getPort()).put("clusterPort", clusterPort).put("httpPort", plain.httpPort()));
     System.in.transferTo(OutputStream.nullOutputStream());
     System.exit(0);

@@ -12,6 +12,9 @@ interface Contender {
   /** Streams bytes to the other process, and returns the {@linkplain Sample#summarize summary} that it has made. */
   Future<String> upload(ReadStream<Buffer> bytes);
 
+  /** Sends all items to the other process with backpressure, and completes at the end of the answers. */
+  Future<Void> exchange(Dialogue dialogue);
+
   /** Stores bytes durably, in place of those that were stored before. */
   Future<?> store(ReadStream<Buffer> bytes);
 

@@ -32,8 +32,8 @@ final class WorkLoop {
   private boolean stored;
   private long lastRequest;
 
-  /** One measurement. The CPU time is that of both processes. */
-  record Round(double perSecond, double p99Ms, double cpuSecondsPerUnit) {}
+  /** One measurement. The CPU time is that of all processes. */
+  record Round(double perSecond, double p50Ms, double p99Ms, double cpuSecondsPerUnit) {}
 
   WorkLoop(Contender contender, Context context, List<ProcessHandle> processes, int streamBytes, int inFlight) {
     this.contender = contender;
@@ -66,7 +66,8 @@ final class WorkLoop {
     if (work == ComparedWork.PUTBLOB) {
       await(() -> once(ComparedWork.GETBLOB));
     }
-    return new Round(measured.unitsPerSecond(), measured.percentileMs(99), cpuSeconds / measured.units());
+    return new Round(measured.unitsPerSecond(), measured.percentileMs(50), measured.percentileMs(99),
+        cpuSeconds / measured.units());
   }
 
   /** Waits for the flushes and compactions that follow writes, which would otherwise slow the other side down. */
@@ -114,6 +115,7 @@ final class WorkLoop {
       case ITEMS -> contender.upload(items.stream()).map(summary -> items.check(summary) / SMALL_BYTES);
       case GETBLOB -> contender.load().map(bytes::check);
       case PUTBLOB -> store();
+      case EXCHANGE -> exchange();
     };
   }
 
@@ -125,6 +127,11 @@ final class WorkLoop {
       }
       return 1;
     });
+  }
+
+  private Future<Integer> exchange() {
+    Dialogue dialogue = new Dialogue(items.length() / SMALL_BYTES);
+    return contender.exchange(dialogue).map(ended -> dialogue.check());
   }
 
   private Future<Integer> store() {

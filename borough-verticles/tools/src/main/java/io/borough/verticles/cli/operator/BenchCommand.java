@@ -11,6 +11,7 @@ import io.borough.verticles.bench.comparison.Comparison;
 import io.borough.verticles.cli.http.GatewayAccess;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.node.NodeFlags;
+import io.borough.verticles.cli.node.TrialCertificate;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.ExitCodes;
@@ -45,10 +46,11 @@ import picocli.CommandLine.Spec;
       "Measures a cluster with a closed loop: a fixed number of operations is in flight, and each completed one is",
       "followed by another. With --embedded it starts nodes, uses them as a client node does, and removes them.",
       "With --url it uses a running cluster over HTTP and leaves entries in the partitions bench-0, bench-1 and so on.",
-      "With --beside-vertx it starts one node, and measures Borough and plain Vert.x in alternating rounds."
+      "With --beside-vertx it starts --copies nodes, and measures Borough and plain Vert.x in alternating rounds."
     })
 public final class BenchCommand implements Callable<Integer> {
   private static final int MAX_NODES = 16;
+  private static final int MAX_COPIES = BoroughOptions.DEFAULT_REDUNDANCY + 1;
   private static final int MAX_IN_FLIGHT = 10_000;
   private static final int MAX_KEYS = 100_000_000;
   private static final int MAX_VALUE_BYTES = 1024 * 1024;
@@ -58,7 +60,8 @@ public final class BenchCommand implements Callable<Integer> {
   private static final int PROGRESS_WIDTH = 78;
   private static final int MAX_ROUNDS = 1_000;
   private static final Set<String> COMPARISON_FLAGS = Set.of("--beside-vertx", "--transport", "--stream-bytes",
-      "--inflight", "--warmup", "--seconds", "--rounds", "--data", "--output");
+      "--inflight", "--warmup", "--seconds", "--rounds", "--data", "--output", "--copies", "--tls", "--profiler",
+      "--profiles");
 
   private final Console console;
 
@@ -123,7 +126,8 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean counts;
 
   @Option(names = "--profiler", paramLabel = "FILE", description = "The library of async-profiler, which then "
-      + "profiles the first node during each measurement; needs --counts and a JDK.")
+      + "profiles the first node during each measurement; needs a JDK, and --counts with --embedded. With "
+      + "--beside-vertx it profiles the caller and the partition's leader in each round of each side.")
   private Path profiler;
 
   @Option(names = "--profiles", paramLabel = "FOLDER",
@@ -147,6 +151,14 @@ public final class BenchCommand implements Callable<Integer> {
       description = "The rounds of --beside-vertx; 3 by default. With --embedded, warms up with each operation once,"
           + " then measures this many rounds in alternating order, and adds their medians.")
   private int rounds = 3;
+
+  @Option(names = "--copies", paramLabel = "COUNT",
+      description = "The data nodes of --beside-vertx, each with a copy of the data: 1 to 3, and 1 by default.")
+  private int copies = 1;
+
+  @Option(names = "--tls", description = "Gives Borough and HTTP/2 of --beside-vertx TLS, with a temporary certificate;"
+      + " the plain event bus has none. Needs --transport sockets.")
+  private boolean tls;
 
   @Option(names = "--data", paramLabel = "FOLDER",
       description = "The parent of the directory for the nodes that are started; the working directory by default.")
@@ -183,7 +195,8 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--beside-vertx", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "WORK",
         description = "stream or items (of 100 bytes), compared with HTTP/2; request (one at a time), requests (as many"
             + " as --inflight) or busyrequest (one at a time during a stream), compared with the event bus; getblob or"
-            + " putblob, compared with a local file. A list is separated by commas.")
+            + " putblob, compared with a local file; exchange (items of 100 bytes, each answered), compared with a"
+            + " duplex stream that is written by hand on Borough. A list is separated by commas.")
     private List<ComparedWork> works;
   }
 
@@ -213,8 +226,8 @@ public final class BenchCommand implements Callable<Integer> {
 
   private int compare() throws IOException {
     Comparison.Settings settings = new Comparison.Settings(where.works,
-        transport == Transport.SOCKETS ? transport : Transport.BUS, (int) streamBytes, inFlight.get(0), warmUp, seconds,
-        rounds);
+        transport == Transport.SOCKETS ? transport : Transport.BUS, copies, tls ? TrialCertificate::issue : null,
+        (int) streamBytes, inFlight.get(0), warmUp, seconds, rounds, profiling());
     JsonObject report;
     try (Comparison comparison = new Comparison(settings, data)) {
       report = comparison.run(this::progress);
@@ -234,6 +247,14 @@ public final class BenchCommand implements Callable<Integer> {
         throw failed(given.longestName() + " does not apply to --beside-vertx");
       }
     }
+    within("--copies", copies, 1, MAX_COPIES);
+    if (tls && transport != Transport.SOCKETS) {
+      throw failed("--tls needs --transport sockets");
+    } else if (isGiven("--inflight") && where.works.contains(ComparedWork.EXCHANGE)
+        && !where.works.contains(ComparedWork.REQUESTS)) {
+      throw failed("--inflight does not apply to exchange, which has its own bound on unanswered items");
+    }
+    checkProfiler();
   }
 
   private void check() throws CommandException {
@@ -256,6 +277,8 @@ public final class BenchCommand implements Callable<Integer> {
     if (where.works != null) {
       checkComparison();
       return;
+    } else if (isGiven("--copies") || isGiven("--tls")) {
+      throw failed((isGiven("--tls") ? "--tls" : "--copies") + " needs --beside-vertx");
     }
     checkProfiler();
     if (where.nodes != null) {
@@ -284,7 +307,7 @@ public final class BenchCommand implements Callable<Integer> {
       if (isGiven("--profiles")) {
         throw failed("--profiles needs --profiler");
       }
-    } else if (!counts) {
+    } else if (!counts && where.works == null) {
       throw failed("--profiler needs --counts");
     } else if (!Files.isRegularFile(profiler)) {
       throw failed("--profiler: " + profiler + " is not a file");
@@ -342,8 +365,11 @@ public final class BenchCommand implements Callable<Integer> {
     if (shards != null) {
       flags.addAll(List.of("--shards", shards.toString()));
     }
-    return Bench.ofNodes(where.nodes, data, flags, common, settings,
-        profiler == null ? null : new Bench.Profiling(profiler.toAbsolutePath(), profiles.toAbsolutePath()), progress);
+    return Bench.ofNodes(where.nodes, data, flags, common, settings, profiling(), progress);
+  }
+
+  private Bench.Profiling profiling() {
+    return profiler == null ? null : new Bench.Profiling(profiler.toAbsolutePath(), profiles.toAbsolutePath());
   }
 
   /** Replaces the progress line on stderr, if the command runs on a terminal: a file would keep every version of it. */

@@ -68,24 +68,32 @@ final class BenchTables {
 
   /** Formats the report of a comparison with plain Vert.x. */
   static String ofComparison(JsonObject report) {
-    TextTable table = new TextTable("work", "unit", "Borough", "Vert.x", "ratio", "ratios of the rounds");
-    for (JsonObject result : TextTable.objects(report.getJsonArray("results"))) {
+    List<JsonObject> results = TextTable.objects(report.getJsonArray("results"));
+    boolean hasDuplex = results.stream().anyMatch(result -> result.containsKey("duplex"));
+    TextTable table = new TextTable("work", "unit", "Borough", hasDuplex ? "other side" : "Vert.x", "ratio",
+        "ratios of the rounds");
+    for (JsonObject result : results) {
       boolean bytes = "bytes".equals(result.getString("unit"));
       double scale = bytes ? MIB : 1;
       table.row(result.getString("work"), bytes ? "MiB" : result.getString("unit"),
-          side(result.getJsonObject("borough"), scale), side(result.getJsonObject("vertx"), scale),
+          side(result.getJsonObject("borough"), scale),
+          side(result.getJsonObject(result.containsKey("duplex") ? "duplex" : "vertx"), scale),
           String.format(Locale.ROOT, "%.2f", result.getDouble("ratio")),
           result.getJsonArray("ratios").stream().map(ratio -> String.format(Locale.ROOT, "%.2f", ratio))
               .collect(Collectors.joining(" ")));
     }
     return String.format(Locale.ROOT, "transport %s, streams and blobs of %,d bytes; medians of the rounds%n"
-        + "units a second / CPU microseconds of both processes for a unit / p99 of an operation in ms%n%n%s",
-        report.getString("transport"), report.getInteger("streamBytes"), table);
+        + "copies of the data: %d; TLS: %s%n"
+        + "units a second / CPU microseconds of all processes for a unit / p99 / median of an operation in ms%n%s%n%s",
+        report.getString("transport"), report.getInteger("streamBytes"), report.getInteger("copies"),
+        report.getBoolean("tls") ? "Borough and HTTP/2, but not the plain event bus" : "none",
+        hasDuplex ? "the other side of exchange is a hand-written duplex stream on Borough, not plain Vert.x\n" : "",
+        table);
   }
 
   private static String side(JsonObject side, double scale) {
-    return String.format(Locale.ROOT, "%,.0f / %,.1f / %,.2f", side.getDouble("perSecond") / scale,
-        side.getDouble("cpuSecondsPerUnit") * scale * 1e6, side.getDouble("p99Ms"));
+    return String.format(Locale.ROOT, "%,.0f / %,.1f / %,.2f / %,.2f", side.getDouble("perSecond") / scale,
+        side.getDouble("cpuSecondsPerUnit") * scale * 1e6, side.getDouble("p99Ms"), side.getDouble("p50Ms"));
   }
 
   private static TextTable results(JsonObject report) {

@@ -23,7 +23,8 @@ class WorkLoopTest {
 
     for (ComparedWork work : ComparedWork.values()) {
       assertThatIllegalStateException().as(work.name()).isThrownBy(() -> loop.measure(work, 0))
-          .withMessageMatching("(\\d+) bytes .* were sent, and \\1 bytes .* have arrived|.* is not its echo");
+          .withMessageMatching("(\\d+) bytes .* were sent, and \\1 bytes .* have arrived|.* is not its echo"
+              + "|1001 items have had 1001 answers, 1 of them wrong");
     }
   }
 
@@ -43,6 +44,16 @@ class WorkLoopTest {
     public Future<String> upload(ReadStream<Buffer> bytes) {
       return bytes.collect(Collectors.reducing(Buffer.buffer(), Buffer::appendBuffer))
           .compose(all -> Sample.summarize(new FixedLengthStream(all.length(), List.of(flipped(all)), sent -> { })));
+    }
+
+    @Override
+    public Future<Void> exchange(Dialogue dialogue) {
+      Dialogue.Item first = dialogue.next();
+      dialogue.take(new Dialogue.Item(first.number(), flipped(Buffer.buffer(first.text())).toString()).answer());
+      while (dialogue.hasNext()) {
+        dialogue.take(dialogue.next().answer());
+      }
+      return Future.succeededFuture();
     }
 
     @Override

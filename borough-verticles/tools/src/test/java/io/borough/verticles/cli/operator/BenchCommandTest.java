@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,26 +52,38 @@ class BenchCommandTest {
 
   @Test
   void everyWorkIsComparedWithPlainVertxOnTheBus() {
-    assertCompared("bus", "stream", "request", "requests", "busyrequest", "items", "getblob", "putblob");
+    String text = assertCompared("bus", List.of(),
+        "stream", "request", "requests", "busyrequest", "items", "getblob", "putblob", "exchange");
+
+    assertThat(text).contains("copies of the data: 1; TLS: none", "exchange is a hand-written duplex stream");
   }
 
   @Test
-  void oneWorkIsComparedOnSockets() {
-    assertCompared("sockets", "stream");
+  void oneWorkIsComparedOnSocketsWithTls() {
+    String text = assertCompared("sockets", List.of("--tls"), "stream");
+
+    assertThat(text).contains("TLS: Borough and HTTP/2").doesNotContain("duplex");
   }
 
-  private void assertCompared(String transport, String... works) {
-    Run run = Run.of("bench", "--beside-vertx", String.join(",", works), "--transport", transport, "--rounds", "1",
-        "--stream-bytes", "1200001", "--seconds", "0.1", "--warmup", "0", "--data", folder.toString(), "-o", "json");
+  /** Returns the report as a text. */
+  private String assertCompared(String transport, List<String> flags, String... works) {
+    Run run = Run.of(Stream.concat(Stream.of("bench", "--beside-vertx", String.join(",", works), "--transport",
+        transport, "--rounds", "1", "--stream-bytes", "1200001", "--seconds", "0.1", "--warmup", "0", "--data",
+        folder.toString(), "-o", "json"), flags.stream()).toArray(String[]::new));
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     JsonObject report = new JsonObject(run.out());
-    assertThat(TextTable.objects(report.getJsonArray("results"))).hasSameSizeAs(works).allSatisfy(result ->
-        assertThat(result.getDouble("ratio")).isPositive().isEqualTo(result.getJsonObject("borough")
-            .getDouble("perSecond") / result.getJsonObject("vertx").getDouble("perSecond")));
+    assertThat(TextTable.objects(report.getJsonArray("results"))).hasSameSizeAs(works).allSatisfy(result -> {
+      JsonObject borough = result.getJsonObject("borough");
+      JsonObject other = result.getJsonObject("exchange".equals(result.getString("work")) ? "duplex" : "vertx");
+      assertThat(result.getDouble("ratio")).isPositive()
+          .isEqualTo(borough.getDouble("perSecond") / other.getDouble("perSecond"));
+      assertThat(borough.getDouble("p50Ms")).isPositive().isLessThanOrEqualTo(borough.getDouble("p99Ms"));
+    });
     assertThat(run.err()).doesNotContain("not used");
     assertThat(BenchTables.ofComparison(report)).contains("transport " + transport).contains(works);
     assertThat(folder).isEmptyDirectory();
+    return BenchTables.ofComparison(report);
   }
 
   @Test
@@ -179,6 +192,12 @@ class BenchCommandTest {
     assertRefused("--rounds: 0 is not within", "--beside-vertx", "stream", "--rounds", "0");
     assertRefused("--shards does not apply to --beside-vertx", "--beside-vertx", "stream", "--shards", "2");
     assertRefused("--beside-vertx takes one count", "--beside-vertx", "requests", "--inflight", "1,2");
+    assertRefused("--inflight does not apply to exchange", "--beside-vertx", "exchange", "--inflight", "2");
+    assertRefused("--copies: 4 is not within 1 to 3", "--beside-vertx", "stream", "--copies", "4");
+    assertRefused("--tls needs --transport sockets", "--beside-vertx", "stream", "--tls");
+    assertRefused("--profiles needs --profiler", "--beside-vertx", "stream", "--profiles", "here");
+    assertRefused("--tls needs --beside-vertx", "--embedded", "1", "--tls");
+    assertRefused("--copies needs --beside-vertx", "--embedded", "1", "--copies", "1");
     assertRefused("--url", "--op", "put");
     assertRefused("mutually exclusive", "--embedded", "1", "--url", "http://127.0.0.1:1");
     assertRefused("--op", "--embedded", "1", "--op", "increment");
