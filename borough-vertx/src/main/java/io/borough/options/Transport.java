@@ -15,7 +15,7 @@ public enum Transport {
   /**
    * Connections of Borough's own to the nodes that {@code base} and the ring name. No cluster manager is needed, and a
    * node that makes its own Vert.x opens no port of one. With certificates they are encrypted, and both ends
-   * authenticate.
+   * authenticate. On the application's clustered Vert.x, the node still serves its addresses to the whole event bus.
    */
   SOCKETS
 }

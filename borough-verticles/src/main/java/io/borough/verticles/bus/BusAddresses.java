@@ -1,10 +1,13 @@
 package io.borough.verticles.bus;
 
+import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.topology.HostAndPort;
 import io.vertx.core.Vertx;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.util.List;
 
 /**
  * The ports of a clustered Vert.x, as far as its cluster manager knows them.
@@ -21,15 +24,29 @@ public record BusAddresses(int port, int busPort) {
       return new BusAddresses(0, 0);
     }
     int busPort = manager.getNodeInfo() == null ? 0 : manager.getNodeInfo().port();
-    return new BusAddresses(HazelcastLibrary.isPresent() ? HazelcastPort.of(manager) : 0, busPort);
+    return new BusAddresses(HazelcastLibrary.isPresent() ? HazelcastMembers.ownPort(manager) : 0, busPort);
+  }
+
+  /** Returns host:port of the members of a Vert.x's Hazelcast; none with another cluster manager. */
+  public static List<String> ofHazelcast(Vertx vertx) {
+    return HazelcastLibrary.isPresent() ? HazelcastMembers.addresses(Contexts.clusterManager(vertx)) : List.of();
   }
 
   /** Alone knows Hazelcast, so that {@link BusAddresses} works without it. */
-  private static final class HazelcastPort {
-    static int of(ClusterManager manager) {
-      HazelcastInstance hazelcast =
-          manager instanceof HazelcastClusterManager known ? known.getHazelcastInstance() : null;
+  private static final class HazelcastMembers {
+    static int ownPort(ClusterManager manager) {
+      HazelcastInstance hazelcast = instanceOf(manager);
       return hazelcast == null ? 0 : hazelcast.getCluster().getLocalMember().getAddress().getPort();
+    }
+
+    static List<String> addresses(ClusterManager manager) {
+      HazelcastInstance hazelcast = instanceOf(manager);
+      return hazelcast == null ? List.of() : hazelcast.getCluster().getMembers().stream().map(Member::getAddress)
+          .map(address -> new HostAndPort(address.getHost(), address.getPort()).toString()).toList();
+    }
+
+    private static HazelcastInstance instanceOf(ClusterManager manager) {
+      return manager instanceof HazelcastClusterManager known ? known.getHazelcastInstance() : null;
     }
   }
 

@@ -23,6 +23,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
@@ -59,14 +60,21 @@ public record NodeHome(DataFolder folder, HostAddress host, NodeCertificates cer
     boolean isNew = !DataFolder.isKnown(path); // opening a known folder first shows whether another process uses it
     TransportChoice transport = TransportChoice.of(given, options, resources);
     warnOfUnused(options, given, transport);
+    Consumer<DataFolder> checkBase = known -> {
+      if (transport.isSockets() && given != null && given.isClustered()) {
+        SocketBaseCheck.check(options, given, machine.names().ofNodesLike(host.ip()), known);
+      }
+    };
     if (isNew) {
       MachineCheck.checkShards(options, PlatformDependent.maxDirectMemory());
       checkPorts(options, given == null, transport, host);
+      checkBase.accept(null);
     }
     DataFolder folder = DataFolder.open(path, options.getClusterName());
     resources.add(machine.releasing(folder::close));
     if (!isNew) {
       checkPorts(options, given == null, transport, host);
+      checkBase.accept(folder);
     }
     return new NodeHome(folder, host, certificates, transport, backups);
   }

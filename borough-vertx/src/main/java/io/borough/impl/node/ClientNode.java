@@ -146,6 +146,7 @@ public final class ClientNode extends AbstractNode {
     private final ResourceStack closers = new ResourceStack(client.ticker().environment(), options.getStopTimeoutMs());
     private volatile VertxCloseHook closeHook; // null on a Vert.x of the node's own
     private volatile RingFollower follower;
+    private volatile boolean usesBus;
 
     @Override
     public Future<Void> start() {
@@ -160,7 +161,8 @@ public final class ClientNode extends AbstractNode {
           .onFailure(cause -> closers.startFailed())
           .recover(cause -> Future.failedFuture(cause instanceof TimeoutException
               ? ErrorCode.NO_RING.failure("no data node of cluster " + options.getClusterName() + " answered within "
-                  + options.getStartTimeoutMs() + " ms" + absent())
+                  + options.getStartTimeoutMs() + " ms" + absent()
+                  + (usesBus ? "; this client uses the event bus, and needs the same transport as the nodes" : ""))
               : closeHook == null ? Failures.of(cause) : closeHook.failure(cause)));
     }
 
@@ -197,6 +199,7 @@ public final class ClientNode extends AbstractNode {
         LOG.warn(unused);
       }
       if (!transport.isSockets()) {
+        usesBus = true;
         return Future.succeededFuture(new BusCarrier(vertx, options.getClusterName()));
       }
       return vertx.executeBlocking(() -> {

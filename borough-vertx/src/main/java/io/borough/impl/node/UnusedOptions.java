@@ -23,7 +23,7 @@ public final class UnusedOptions {
     return new UnusedOptions().port("busPort", options.getBusPort(), 0)
         .port("advertisedBusPort", options.getAdvertisedBusPort(), 0)
         .because("a node on sockets has no event bus of its own. Leave that out, and set port, which the base of other"
-            + " nodes names; or give the node a clustered Vert.x, and leave transport at AUTO");
+            + " nodes names. The ports of your own Vert.x's event bus belong in its EventBusOptions");
   }
 
   /** Returns the same for a data node on the event bus of a Vert.x that is not clustered. */
