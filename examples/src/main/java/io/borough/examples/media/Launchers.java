@@ -1,5 +1,6 @@
 package io.borough.examples.media;
 
+import io.vertx.core.Deployable;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.launcher.application.VertxApplication;
@@ -16,42 +17,79 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Three processes of Vert.x's launcher that run a {@link MediaNode} each, clustered by Hazelcast on 127.0.0.1. */
+/**
+ * Processes of Vert.x's launcher, clustered by Hazelcast on 127.0.0.1. Three of them run a {@link MediaNode} each. The
+ * nodes connect by sockets, which carry recordings faster than the event bus does.
+ */
 final class Launchers implements AutoCloseable {
   static final int COUNT = 3;
 
+  private final Path folder;
+  private final List<Integer> nodePorts;
+  private final List<Integer> httpPorts;
+  private final List<Integer> hazelcastPorts; // the last is that of the lone sensor
   private final List<Launcher> all = new CopyOnWriteArrayList<>();
   private final Thread atExit = new Thread(this::killAll);
 
   /** A process, whose sensor's log has its name. */
-  record Launcher(String name, Process process, int httpPort, Path output) {}
+  record Launcher(String name, Process process, Path output) {}
 
-  /** Starts the processes, with their files in a folder, and does not wait for them. */
-  List<Launcher> start(Path folder) throws IOException {
-    Runtime.getRuntime().addShutdownHook(atExit);
-    Path clusterFile = folder.resolve("cluster.xml"); // without it, Hazelcast would search the network by multicast
+  /** Prepares processes that have their files in a folder. */
+  Launchers(Path folder) throws IOException {
+    this.folder = folder;
+    List<Integer> ports = freePorts(3 * COUNT + 1);
+    nodePorts = ports.subList(0, COUNT);
+    httpPorts = ports.subList(COUNT, 2 * COUNT);
+    hazelcastPorts = ports.subList(2 * COUNT, ports.size());
     try (InputStream xml = Launchers.class.getResourceAsStream("/media-cluster.xml")) {
-      Files.copy(Objects.requireNonNull(xml, "media-cluster.xml"), clusterFile);
+      Files.copy(Objects.requireNonNull(xml, "media-cluster.xml"), clusterFile());
     }
-    List<Integer> ports = freePorts(2 * COUNT);
-    List<String> members = ports.stream().limit(COUNT).map(port -> "127.0.0.1:" + port).toList();
+    Runtime.getRuntime().addShutdownHook(atExit);
+  }
+
+  /** Returns the ports of the nodes' routes, in the order of the nodes. */
+  List<Integer> httpPorts() {
+    return httpPorts;
+  }
+
+  /** Starts the nodes, and does not wait for them. */
+  List<Launcher> startNodes() throws IOException {
+    JsonArray base = new JsonArray(nodePorts.stream().map(port -> "127.0.0.1:" + port).toList());
+    List<Launcher> nodes = new ArrayList<>();
     for (int i = 0; i < COUNT; i++) {
       String name = "node-" + (i + 1);
-      int httpPort = ports.get(COUNT + i);
-      JsonObject options = JsonObject.of("dataDir", folder.resolve(name).toString(), "base", new JsonArray(members),
+      JsonObject options = JsonObject.of("dataDir", folder.resolve(name).toString(),
+          "transport", "SOCKETS", "port", nodePorts.get(i), "base", base, // Borough's own ports, not Hazelcast's
           "stream", JsonObject.of("refuseSpentSources", true), // so that no retry sends only the rest of a stream
           "shards", 2, "placement", JsonObject.of("tickMs", 100)); // so that the copies are made soon
-      Path config = Files.writeString(folder.resolve(name + ".json"),
-          JsonObject.of("borough", options, "http.port", httpPort, "sensor", name).encodePrettily());
-      List<String> command = java(folder);
-      command.addAll(List.of("-Dvertx.hazelcast.config=" + clusterFile, "-Dmedia.port=" + ports.get(i),
-          "-Dmedia.first=" + members.get(0), VertxApplication.class.getName(), MediaNode.class.getName(),
-          "--conf", config.toString(), "--cluster", "--cluster-host", "127.0.0.1"));
-      Path output = folder.resolve(name + ".log");
-      all.add(new Launcher(name, new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile())
-          .start(), httpPort, output));
+      nodes.add(start(name, MediaNode.class, JsonObject.of("borough", options, "http.port", httpPorts.get(i)),
+          hazelcastPorts.get(i)));
     }
-    return List.copyOf(all);
+    return nodes;
+  }
+
+  /** Starts a process that has a {@link Sensor} and no node. The nodes must be serving. */
+  Launcher startLoneSensor() throws IOException {
+    return start("garden", Sensor.class, new JsonObject(), hazelcastPorts.get(COUNT));
+  }
+
+  private Launcher start(String name, Class<? extends Deployable> main, JsonObject config, int hazelcastPort)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve(name + ".json"), config.put("sensor", name).encodePrettily());
+    List<String> command = java(folder);
+    command.addAll(List.of("-Dvertx.hazelcast.config=" + clusterFile(), "-Dmedia.port=" + hazelcastPort,
+        "-Dmedia.first=127.0.0.1:" + hazelcastPorts.get(0), VertxApplication.class.getName(), main.getName(),
+        "--conf", file.toString(), "--cluster", "--cluster-host", "127.0.0.1"));
+    Path output = folder.resolve(name + ".log");
+    Launcher launcher = new Launcher(name,
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start(), output);
+    all.add(launcher);
+    return launcher;
+  }
+
+  /** Without this file, Hazelcast would search the network by multicast. */
+  private Path clusterFile() {
+    return folder.resolve("cluster.xml");
   }
 
   /** Returns the command of a small JVM with this one's class path, and its flags for Hazelcast and Ratis. */

@@ -17,22 +17,26 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
-/** Runs the service in three processes, kills one within a stream, and checks all that was acknowledged. */
+/** Runs the service on three nodes, kills one within a stream, and checks all that was acknowledged. */
 public final class MediaExample {
   private static final int MIB = 1 << 20;
   private static final int LINES = 200;
   private static final int KILL_AT = 100;
   private static final long PATIENCE_SECONDS = 120;
+  private static final long PAUSE_MS = 250;
   private static final String STORED = "stored ";
 
+  private final Launchers launchers;
   private final List<Launcher> nodes;
   private final List<MediaClient> clients;
   private final Consumer<String> out;
 
-  private MediaExample(Vertx vertx, List<Launcher> nodes, Consumer<String> out) {
-    this.nodes = nodes;
-    this.clients = nodes.stream().map(node -> new MediaClient(vertx, node.httpPort())).toList();
+  private MediaExample(Vertx vertx, Launchers launchers, Consumer<String> out) throws IOException {
+    this.launchers = launchers;
+    this.nodes = launchers.startNodes();
+    this.clients = launchers.httpPorts().stream().map(port -> new MediaClient(vertx, port)).toList();
     this.out = out;
   }
 
@@ -50,8 +54,8 @@ public final class MediaExample {
 
   /** Runs the example in an empty folder, and throws when a check fails. */
   static void run(Vertx vertx, Path folder, Consumer<String> out) throws IOException, InterruptedException {
-    try (Launchers launchers = new Launchers()) {
-      new MediaExample(vertx, launchers.start(folder), out).run();
+    try (Launchers launchers = new Launchers(folder)) {
+      new MediaExample(vertx, launchers, out).run();
     }
   }
 
@@ -61,6 +65,7 @@ public final class MediaExample {
       ids.add(retry(() -> each.get("/node").expecting(MediaExample::hasAllCopies)).getString("id"));
     }
     out.accept("Three launchers have formed a cluster.");
+    Launcher loneSensor = launchers.startLoneSensor();
 
     byte[] bytes = new byte[8 * MIB];
     new Random().nextBytes(bytes);
@@ -68,6 +73,7 @@ public final class MediaExample {
     String path = retry(() -> clients.get(0).upload("door", recording));
     Buffer range = retry(() -> clients.get(1).download(path, 5 * MIB, 6 * MIB));
     check(range.equals(recording.slice(5 * MIB, 6 * MIB)), "One node took 8 MiB, and another serves a range of them.");
+    check(confirmsMore(loneSensor), "A fourth launcher has no node, and its sensor writes by the event bus.");
 
     int leader = retry(() -> clients.get(0).get("/logs/door/info").map(info -> ids.indexOf(info.getString("leader")))
         .expecting(index -> index >= 0));
@@ -77,12 +83,13 @@ public final class MediaExample {
     List<Line> sent = LongStream.rangeClosed(1, LINES).mapToObj(MediaClient::line).toList();
     check(retry(() -> client.read("door")).equals(sent), "The log has all " + LINES + " lines.");
     check(retry(() -> client.download(path, 0, bytes.length)).equals(recording), "The recording is whole.");
+    check(confirmsMore(loneSensor), "The sensor without a node goes on writing.");
     boolean hasAll = true;
-    for (Launcher node : nodes) {
-      List<Line> confirmed = confirmedBy(node);
-      hasAll &= !confirmed.isEmpty() && retry(() -> client.read(node.name())).containsAll(confirmed);
+    for (Launcher each : Stream.concat(nodes.stream(), Stream.of(loneSensor)).toList()) {
+      List<Line> confirmed = confirmedBy(each);
+      hasAll &= !confirmed.isEmpty() && retry(() -> client.read(each.name())).containsAll(confirmed);
     }
-    check(hasAll, "Every confirmed message of the three sensors is stored.");
+    check(hasAll, "Every confirmed message of the four sensors is stored.");
 
     Launcher stopped = nodes.get((leader + 2) % Launchers.COUNT);
     stopped.process().destroy();
@@ -113,6 +120,16 @@ public final class MediaExample {
         "The socket stays open, and each line is acknowledged once and in order.");
   }
 
+  /** Waits until a sensor has had as many further lines confirmed as there are nodes, which its bus calls in turn. */
+  private static boolean confirmsMore(Launcher sensor) throws IOException, InterruptedException {
+    int wanted = confirmedBy(sensor).size() + Launchers.COUNT;
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    while (confirmedBy(sensor).size() < wanted && sensor.process().isAlive() && System.nanoTime() - end < 0) {
+      Thread.sleep(PAUSE_MS);
+    }
+    return confirmedBy(sensor).size() >= wanted;
+  }
+
   private static List<Line> confirmedBy(Launcher node) throws IOException {
     return Files.readAllLines(node.output()).stream().filter(line -> line.startsWith(STORED) && line.endsWith("}"))
         .map(line -> Json.decodeValue(line.substring(STORED.length()), Line.class)).toList();
@@ -136,7 +153,7 @@ public final class MediaExample {
       } else if (System.nanoTime() - end > 0) {
         throw new IllegalStateException("A call has failed for " + PATIENCE_SECONDS + " s", attempt.cause());
       }
-      Thread.sleep(250);
+      Thread.sleep(PAUSE_MS);
     }
   }
 
