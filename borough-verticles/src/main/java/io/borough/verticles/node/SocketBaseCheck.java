@@ -52,7 +52,8 @@ final class SocketBaseCheck {
   private void check(boolean hasCluster, Ring ring) {
     List<String> base = resolved(options.getBase());
     List<String> wrong = base.stream().filter(members::contains).toList();
-    if (wrong.size() == base.size() && (hasCluster ? isCutOff(ring) : needsBase())) {
+    boolean unknown = options.getPort() == 0; // other nodes can find one that has a port
+    if (wrong.size() == base.size() && unknown && (hasCluster ? isCutOff(ring) : needsBase())) {
       throw ErrorCode.INVALID_OPTION.failure("base: this node knows only the addresses of Hazelcast's members "
           + members + ", where no node takes sockets. " + REMEDY);
     } else if (!wrong.isEmpty()) {
@@ -68,9 +69,9 @@ final class SocketBaseCheck {
     return !options.getBase().isEmpty() && options.getAdvertisedPort() == 0;
   }
 
-  /** Returns whether the node needs others, which it does not find by its ring, and which cannot know its port. */
+  /** Returns whether the node needs others, which it does not find by its ring. */
   private boolean isCutOff(Ring ring) {
-    return options.getPort() == 0 && ring != null && ring.shard(ShardId.SYSTEM).replicas().size() > 1
+    return ring != null && ring.shard(ShardId.SYSTEM).replicas().size() > 1
         && members.containsAll(resolved(
             ring.nodes().stream().filter(node -> node.state() != NodeState.LEFT).map(RingNode::address).toList()));
   }

@@ -123,9 +123,8 @@ class SocketsOnClusteredVertxTest {
   }
 
   @Test
-  void aNewNodeWhoseBaseIsHazelcastsFailsAndLeavesNoFiles() {
+  void aNewNodeWithoutAPortWhoseBaseIsHazelcastsFailsAndLeavesNoFiles() {
     assertRefused(onBus(0).setTransport(Transport.SOCKETS));
-    assertRefused(onSockets(0).setBase(hazelcast()));
 
     assertThat(folder).isEmptyDirectory();
   }
