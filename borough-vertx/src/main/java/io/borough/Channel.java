@@ -113,7 +113,7 @@ public final class Channel<T> implements WriteStream<T> {
   /**
    * Adds an item.
    *
-   * @param item null fails the channel with {@code INVALID_ARGUMENT}
+   * @param item null fails the channel with {@code INVALID_ARGUMENT}. A buffer is not copied, and must not change
    * @return completes when the reader has taken the item, so send the reader's payload before you await it. A payload
    *     takes items as far as its receiver has room for them. Fails if the reader gives up first, if the channel has
    *     failed, and with {@code INVALID_ARGUMENT} after {@link #end()}

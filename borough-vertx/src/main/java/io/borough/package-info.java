@@ -65,6 +65,7 @@
  * <p>Failures: a method that returns a future never throws; its future fails with a {@link
  * io.borough.error.BoroughException}. Methods that only collect settings throw {@link IllegalArgumentException} at
  * once. Borough neither copies nor changes buffers that are passed in: do not change them before the future has
- * completed. Buffers that Borough returns may be shared: copy one before changing it.
+ * completed, nor those of a stream before it has ended. Buffers that Borough returns may be shared: copy one before
+ * changing it.
  */
 package io.borough;

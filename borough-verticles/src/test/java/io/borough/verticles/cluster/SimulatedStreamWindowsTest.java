@@ -28,8 +28,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SimulatedStreamWindowsTest {
   private static final int MIB = 1 << 20;
   private static final int BASE = StreamOptions.DEFAULT_WINDOW_BYTES;
-  private static final List<Buffer> FILM = Collections.nCopies(12, Buffer.buffer(new byte[MIB]));
-  private static final RequestOptions IDLE = new RequestOptions().setIdleTimeoutMs(10_000);
+  private static final List<Buffer> FILM = Collections.nCopies(32, Buffer.buffer(new byte[MIB]));
+  private static final RequestOptions IDLE = new RequestOptions().setIdleTimeoutMs(11_000);
   private static final LongUnaryOperator FAST_START = bytes -> bytes < 4 * MIB ? 0 : PacedReader.STALL;
 
   @RegisterExtension
@@ -52,7 +52,6 @@ class SimulatedStreamWindowsTest {
     }
     return cluster.node(0).borough().request("film", Payload.of(null), IDLE).map(film -> {
       Channel<Buffer> relay = Channel.create();
-      relay.setWriteQueueMaxSize(1);
       film.stream("body").pipeTo(relay);
       return Payload.of(null).stream("body", relay.reader());
     });
@@ -83,13 +82,13 @@ class SimulatedStreamWindowsTest {
   @Test
   void aWindowShrinksWhenItsReaderSlowsDown() {
     start(options -> { });
-    PacedReader reader = download(client, bytes -> bytes < 4 * MIB ? 0 : bytes < 10 * MIB ? 30 : PacedReader.STALL);
+    PacedReader reader = download(client, bytes -> bytes < 4 * MIB ? 0 : bytes < 24 * MIB ? 8 : PacedReader.STALL);
 
     assertThat(unreadLater(client)).isBetween(1L, (long) BASE).isEqualTo(client.messenger().budget().reserved());
-    assertThat(reader.bytes()).isGreaterThanOrEqualTo(10 * MIB);
+    assertThat(reader.bytes()).isGreaterThanOrEqualTo(24 * MIB);
   }
 
-  /** The relay reads on only when it gets credit, and a grown window takes the slow reader half a minute. */
+  /** With a fixed window the relay's channel drains every eight seconds, and a grown window lasts for thirty. */
   @Test
   void aShrinkingWindowLetsNoStreamBehindItsWriterTimeOut() {
     start(options -> { });
@@ -97,7 +96,7 @@ class SimulatedStreamWindowsTest {
         new PacedReader(reply.stream("body"), bytes -> bytes > 4 * MIB && bytes < 7 * MIB ? 1_000 : 0))));
 
     scenario.await(reader.ended());
-    assertThat(reader.bytes()).isEqualTo(12 * MIB);
+    assertThat(reader.bytes()).isEqualTo(32 * MIB);
   }
 
   @Test

@@ -215,7 +215,7 @@ class StreamsTest {
     Awaitility.await().during(Duration.ofSeconds(1))
         .until(() -> streams.stream().allMatch(each -> each.source.isPaused()));
     for (Paused each : streams) {
-      assertThat(each.source.given() - each.got.get()).as("bytes under way").isLessThan(4_000_000);
+      assertThat(each.source.given() - each.got.get()).as("two grown windows and some frames").isLessThan(4_500_000);
       each.body.resume();
       long before = each.got.get();
       Awaitility.await().until(() -> each.got.get() > before + 1_000_000);

@@ -23,10 +23,10 @@ public record MemoryPlan(long heapBytes) {
   /** The unfinished sends from the event bus, which has no backpressure. They leave capacity for their own calls. */
   public static final double BUS_SENDS_SHARE = 0.25;
 
-  /** The unread bytes of streams. Past this share every stream gets the least window, so that calls find capacity. */
+  /** The unread bytes of streams. Past this share every window has the least base, so that calls find capacity. */
   public static final double UNREAD_STREAMS_SHARE = 0.25;
 
-  /** What the windows of streams have grown by. Readers that stall keep it, and leave the others their usual windows. */
+  /** What the windows of streams have grown by. A stream that stalls keeps its part, so the share is small. */
   public static final double WINDOW_GROWTH_SHARE = 0.125;
 
   /** The writes of open turns, which leave capacity for the calls that commit them. */

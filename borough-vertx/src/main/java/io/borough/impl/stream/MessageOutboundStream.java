@@ -15,8 +15,10 @@ import io.borough.impl.message.StreamMessages.StreamData;
 import io.borough.impl.message.StreamMessages.StreamEnd;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.wire.NettyBuffers;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireWriter;
+import io.netty.buffer.ByteBuf;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
@@ -331,7 +333,9 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       return; // the source was released, and must not be resumed
     }
     while (!endSent && !unsent.isEmpty() && credit.available() > 0) { // a faulty source may go on after its end
-      Buffer frame = nextFrame((int) Math.min(streams.maxFrameBytes(), credit.available()));
+      boolean keepsMore = keepsMoreMemory(unsent.element());
+      Buffer piece = nextFrame((int) Math.min(streams.maxFrameBytes(), credit.available()));
+      Buffer frame = keepsMore ? piece.copy() : piece;
       credit.spend(frame.length());
       emit(new StreamData(streamId, seq++, frame));
       progress();
@@ -348,6 +352,15 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     } else if (!examining && credit.available() > 0) {
       awaitSource();
     }
+  }
+
+  /** Returns whether a large buffer is a small part of its array. A frame must not keep that: budgets count lengths. */
+  private static boolean keepsMoreMemory(Buffer given) {
+    if (given.length() < WireWriter.MIN_SHARED_BYTES) {
+      return false;
+    }
+    ByteBuf view = NettyBuffers.view(given);
+    return view.hasArray() && view.array().length / 4 > given.length();
   }
 
   private void awaitSource() {

@@ -5,12 +5,13 @@ import io.borough.impl.topology.BusId;
 /**
  * What one stream's window has beyond its base, so that the window follows the stream's reader.
  *
- * <p>A round lasts until the reader has consumed one window. The window doubles after a quick round in which the reader
- * has had to wait for data. So it holds what passes in a few milliseconds: neither a trickle nor a slow network makes it
+ * <p>A round lasts until the reader has consumed one window. The window doubles after a quick round in which the
+ * reader has caught up. So it holds what passes in a few milliseconds: neither a trickle nor a slow network makes it
  * grow, and its frames do not queue for long before those of other streams.
  *
  * <p>The window shrinks while a round is overdue, and after a round in which the reader has never caught up. It shrinks
- * by half of what is consumed, so the writer still gets credit, and its own source does not time out.
+ * by one of eight consumed frames. So the writer goes on at nearly the reader's pace, and a source with an idle timeout
+ * is read nearly as often as with a fixed window.
  *
  * <p>Thread: the stream's context, but {@link #close} on any.
  */
@@ -19,6 +20,8 @@ final class WindowGrowth {
   static final long QUICK_NANOS = 10_000_000;
   /** A quick round may take twice as long when its window has doubled. */
   static final long OVERDUE_NANOS = 2 * QUICK_NANOS;
+
+  private static final int SHRINK_EVERY = 8; // frames
 
   private final GrowthPool pool;
   private final BusId peer;
@@ -29,6 +32,8 @@ final class WindowGrowth {
   private long roundBytes;
   private boolean caughtUp; // in this round
   private boolean shrinking;
+  private long shrinkingFrames;
+  private boolean hasGrown; // ever
 
   WindowGrowth(GrowthPool pool, BusId peer, long maxWindowBytes, long nowNanos) {
     this.pool = pool;
@@ -43,12 +48,11 @@ final class WindowGrowth {
   }
 
   /**
-   * Returns the least credit that is worth a message. The writer of a shrinking window gets one as often as that of a
-   * window which has never grown.
+   * Returns the least credit that is worth a message. A shrinking window grants in smaller steps, which makes up
+   * for much of what it withholds.
    */
   long leastGrant(long baseBytes) {
-    long grown = bytes;
-    return shrinking && grown > 0 ? baseBytes / 4 : Math.max(baseBytes / 2, (baseBytes + grown) / 4);
+    return shrinking && hasGrown ? baseBytes / 4 : Math.max(baseBytes / 2, (baseBytes + bytes) / 4);
   }
 
   /**
@@ -62,8 +66,8 @@ final class WindowGrowth {
     long tookNanos = nowNanos - roundNanos;
     caughtUp |= wasLast;
     shrinking |= tookNanos > OVERDUE_NANOS;
-    if (bytes > 0 && (shrinking || window > maxWindowBytes)) {
-      shrink(cost / 2);
+    if (bytes > 0 && (shrinking || window > maxWindowBytes) && ++shrinkingFrames % SHRINK_EVERY == 0) {
+      shrink(cost); // a whole frame, because a writer cuts its buffers to fit odd credit
     }
     roundBytes += cost;
     if (roundBytes >= window) {
@@ -86,6 +90,7 @@ final class WindowGrowth {
   private synchronized void grow(long wanted) {
     if (!closed) {
       bytes += pool.borrow(peer, wanted);
+      hasGrown |= bytes > 0;
     }
   }
 

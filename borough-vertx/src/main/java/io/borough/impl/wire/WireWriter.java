@@ -132,7 +132,7 @@ public final class WireWriter {
 
   /**
    * Appends as {@link #bytes(Buffer)} does, but may keep the buffer's array, however large that is. The buffer must not
-   * change afterwards. This suits the pieces of a stream, whose other pieces keep the array in any case.
+   * change afterwards. This suits the pieces into which a stream has cut a large buffer.
    */
   public WireWriter sharedPiece(Buffer value) {
     if (value.length() < MIN_SHARED_BYTES) {

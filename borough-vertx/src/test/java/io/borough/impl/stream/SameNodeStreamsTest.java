@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.error.ErrorCode;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.wire.NettyBuffers;
 import io.borough.testing.ListStream;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
@@ -51,6 +52,18 @@ class SameNodeStreamsTest extends StreamTransportContract {
   @Override
   End reader() {
     return node;
+  }
+
+  @Test
+  void aLargeBufferIsNotCopiedUnlessItIsASmallPartOfItsArray() {
+    Buffer whole = Buffer.buffer(new byte[8 * FRAME]);
+    byte[] array = NettyBuffers.view(whole).array();
+    InboundStream stream = receive(send(new ListStream<>(List.of(whole, whole.slice(0, FRAME)), null)));
+
+    List<Buffer> frames = await(on(TestSource.context(node.vertx()), () -> stream.collect(Collectors.toList())));
+
+    assertThat(frames).map(frame -> NettyBuffers.view(frame).array() == array)
+        .containsExactly(true, true, true, true, true, true, true, true, false);
   }
 
   /** A stream is abandoned only in a later task than that of its reader, so a failure may come between the two. */

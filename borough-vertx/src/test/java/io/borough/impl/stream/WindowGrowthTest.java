@@ -26,7 +26,7 @@ class WindowGrowthTest {
   }
 
   private WindowGrowth read(WindowGrowth growth, boolean catchesUp, long nanosPerFrame) {
-    for (int frame = 0; frame < 200; frame++) {
+    for (int frame = 0; frame < 300; frame++) {
       nowNanos += nanosPerFrame;
       growth.consumed(FRAME, catchesUp, BASE, nowNanos);
     }
