@@ -20,6 +20,8 @@ import org.rocksdb.RocksIterator;
 
 /** One open scan: a position in a range of a snapshot. */
 final class ScanCursor extends SnapshotCursor {
+  private static final int PAGES_PER_LARGE_PAGE = 4;
+
   private final ScanOpen request;
   private final int pageBytes;
   private final byte[] first; // stored keys: the whole range, first included, end not
@@ -58,10 +60,20 @@ final class ScanCursor extends SnapshotCursor {
 
   @Override
   ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException {
+    return read(db, id, seek, pageEntries, false);
+  }
+
+  @Override
+  ScanPage readLarge(RocksDB db, long id, Buffer seek, int entries) throws RocksDBException {
+    return request.keys() && request.values() ? read(db, id, seek, entries, true) : read(db, id, seek);
+  }
+
+  private ScanPage read(RocksDB db, long id, Buffer seek, int maxEntries, boolean large) throws RocksDBException {
     if (seek != null) {
       seek(KeyLayout.key(prefix(), seek));
     }
-    return left == 0 || Arrays.compareUnsigned(from, to) >= 0 ? new ScanPage(id, List.of(), true) : read(db, id);
+    return left == 0 || Arrays.compareUnsigned(from, to) >= 0 ? new ScanPage(id, List.of(), true)
+        : read(db, id, maxEntries, large);
   }
 
   private void seek(byte[] key) {
@@ -73,17 +85,19 @@ final class ScanCursor extends SnapshotCursor {
     }
   }
 
-  private ScanPage read(RocksDB db, long id) throws RocksDBException {
+  private ScanPage read(RocksDB db, long id, int maxEntries, boolean large) throws RocksDBException {
     List<ScanEntry> entries = new ArrayList<>();
-    try (RangeIterator range = new RangeIterator(db, from, to, snapshot())) {
+    int maxBytes = large ? PAGES_PER_LARGE_PAGE * pageBytes : pageBytes;
+    try (RangeIterator range =
+        large ? RangeIterator.uncached(db, from, to, snapshot()) : new RangeIterator(db, from, to, snapshot())) {
       RocksIterator iterator = request.reverse() ? range.last() : range.first();
       byte[] last = null;
       long bytes = 0;
-      while (iterator.isValid() && entries.size() < Math.max(1, pageEntries)) {
+      while (iterator.isValid() && entries.size() < Math.max(1, maxEntries)) {
         byte[] key = iterator.key();
-        ScanEntry entry = entry(key, iterator, request.keys(), request.values());
+        ScanEntry entry = large ? entryView(key, iterator) : entry(key, iterator, request.keys(), request.values());
         bytes += bytes(entry);
-        if (bytes > pageBytes && last != null) { // a page has at least one entry, however large
+        if (bytes > maxBytes && last != null) { // a page has at least one entry, however large
           break;
         }
         entries.add(entry);

@@ -117,7 +117,7 @@ final class ScanRegistry {
     long id = ids.incrementAndGet();
     scan.opened(ticker.nanos());
     open.put(id, scan);
-    return page(id, scan, null);
+    return page(id, scan, null, 0);
   }
 
   /**
@@ -138,7 +138,7 @@ final class ScanRegistry {
     endStandby(request.scanId());
     scan.used(now);
     try {
-      return page(request.scanId(), scan, request.seek());
+      return page(request.scanId(), scan, request.seek(), request.largeEntries());
     } catch (UnavailableException e) {
       throw e.code() == ErrorCode.NOT_LEADER ? expired() : e; // its database was closed
     }
@@ -150,10 +150,10 @@ final class ScanRegistry {
     return scan != null && !scan.owner().equals(asker);
   }
 
-  private ScanPage page(long id, SnapshotCursor scan, Buffer seek) {
+  private ScanPage page(long id, SnapshotCursor scan, Buffer seek, int largeEntries) {
     ScanPage page = null;
     try {
-      page = scan.page(id, seek);
+      page = scan.page(id, seek, largeEntries);
     } finally {
       if (page == null || page.last() && !scan.held()) {
         close(id);

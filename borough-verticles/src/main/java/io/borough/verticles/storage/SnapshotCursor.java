@@ -53,6 +53,11 @@ abstract class SnapshotCursor {
   /** Reads what {@link #page} returns, from an open snapshot. */
   abstract ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException;
 
+  /** Reads a large page of at most so many entries, or an ordinary page if the cursor has no large ones. */
+  ScanPage readLarge(RocksDB db, long id, Buffer seek, int entries) throws RocksDBException {
+    return read(db, id, seek);
+  }
+
   /** Returns the prefix of the partition's keys. */
   final byte[] prefix() {
     return prefix;
@@ -90,18 +95,25 @@ abstract class SnapshotCursor {
     usedNanos = nanos;
   }
 
+  /** Reads the next ordinary page. */
+  final ScanPage page(long id, Buffer seek) {
+    return page(id, seek, 0);
+  }
+
   /**
    * Reads the next page.
    *
    * @param seek the key to continue from, with the full limit; null to continue after the last page
+   * @param largeEntries 0, or the most entries of a large page
    * @return null when the cursor was closed meanwhile
    */
-  final synchronized ScanPage page(long id, Buffer seek) {
+  final synchronized ScanPage page(long id, Buffer seek, int largeEntries) {
     if (closed) {
       return null;
     }
     try {
-      return database.use("read a page of a scan", db -> read(db, id, seek));
+      return database.use("read a page of a scan",
+          db -> largeEntries > 0 ? readLarge(db, id, seek, largeEntries) : read(db, id, seek));
     } catch (StorageException e) {
       throw onFailure.apply(e);
     }
@@ -121,6 +133,13 @@ abstract class SnapshotCursor {
         values ? KeyLayout.userValue(value) : null,
         KeyLayout.revision(value),
         KeyLayout.expiresMs(value));
+  }
+
+  /** Returns the whole entry at which an iterator stands, with a value that is not copied and cannot grow. */
+  static ScanEntry entryView(byte[] key, RocksIterator iterator) {
+    byte[] value = iterator.value();
+    return new ScanEntry(
+        KeyLayout.userKey(key), KeyLayout.userValueView(value), KeyLayout.revision(value), KeyLayout.expiresMs(value));
   }
 
   /** Returns the bytes that an entry counts as in a page. */

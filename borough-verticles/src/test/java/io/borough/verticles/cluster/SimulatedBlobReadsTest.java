@@ -14,9 +14,11 @@ import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.stream.Collector;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -82,6 +84,30 @@ class SimulatedBlobReadsTest {
     assertThat(scenario.await(partition.blobInfo(Buffer.buffer("absent")))).isNull();
     assertThat(codeOf(range(-1, 1))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(codeOf(range(1, -1))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+  }
+
+  /** The first reader is on the leader, where a page is not encoded. */
+  @Test
+  void largePagesGiveChunksThatCanBeChangedAndAppendedTo() {
+    SimulatedCluster cluster = scenario.cluster().options(options -> options.setRequestTimeoutMs(60_000)).start(1);
+    partition = scenario.borough(cluster.node(0)).partition("films");
+    Buffer film = Buffer.buffer();
+    IntStream.range(0, 1_500_000).forEach(film::appendInt);
+    put(film);
+
+    for (SimulatedNode machine : List.of(cluster.node(0), cluster.addClient())) {
+      BlobStream blob = scenario.await(scenario.borough(machine).partition("films").getBlob(KEY, 7, film.length()));
+      LongSummaryStatistics reserved = new LongSummaryStatistics();
+      Buffer bytes = scenario.await(blob.collect(Collector.<Buffer, Buffer>of(Buffer::buffer, (all, chunk) -> {
+        reserved.accept(machine.messenger().budget().reserved());
+        all.appendBuffer(chunk);
+        chunk.setLong(0, -1).appendLong(-1).appendBuffer(FILM);
+      }, Buffer::appendBuffer)));
+
+      assertThat(bytes.equals(film.getBuffer(7, film.length()))).as("the bytes on %s", machine).isTrue();
+      assertThat(reserved.getMax()).isGreaterThan(3 << 20);
+      scenario.until(() -> machine.messenger().budget().reserved() == 0);
+    }
   }
 
   @Test

@@ -12,16 +12,19 @@ import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.ByteSource;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @NodeTest
 class SimulatedBlobUploadsTest {
   private static final long TIMEOUT_MS = 1_000; // an upload's anchor lasts for a multiple of it
+  private static final int QUEUE_BYTES = 512 << 10;
 
   @RegisterExtension
   private final Scenario scenario = new Scenario();
@@ -93,6 +97,53 @@ class SimulatedBlobUploadsTest {
     Future<Long> rest = source.collect(Collectors.summingLong(Buffer::length));
     source.resume();
     assertThat(scenario.await(rest)).isBetween(1L * MIB, 2L * MIB);
+  }
+
+  @Test
+  void aNodeHasTwoFurtherPartsInFlightAndAFailedUploadLeavesNoneOfThem() {
+    SimulatedCluster cluster = scenario.cluster().start(1).options(options -> options.setRequestTimeoutMs(60_000));
+    node = scenario.borough(cluster.node(0));
+    Borough client = scenario.borough(cluster.addClient());
+    SimulatedNode machine = cluster.clients().get(0);
+    ByteSource failing = new ByteSource(machine.vertx(), 8 * MIB, 65_536).failAt(4 * MIB);
+    ByteSource other = new ByteSource(machine.vertx(), 8 * MIB, 65_536);
+    Future<Long> failed = begin(scenario, client.partition("failed"), failing);
+    Future<Long> stored = begin(scenario, client.partition("stored"), other);
+    cluster.runFor(Duration.ofMillis(200));
+
+    cluster.node(0).pause();
+    failing.holdAt(3 * MIB + 1);
+    cluster.runFor(Duration.ofMillis(200));
+    other.holdAt(Long.MAX_VALUE);
+    cluster.runFor(Duration.ofMillis(200));
+    failing.holdAt(Long.MAX_VALUE);
+    cluster.runFor(Duration.ofMillis(200));
+
+    assertThat(failing.given()).as("a stored part, and three in flight").isEqualTo(4 * MIB);
+    assertThat(other.given()).as("a stored part, and one in flight").isEqualTo(2 * MIB);
+    cluster.node(0).resume();
+    assertThat(scenario.await(stored)).isEqualTo(8 * MIB);
+    scenario.until(failed::failed);
+    assertThat(keys("failed")).isEmpty();
+    assertThat(lengthOf("stored")).isEqualTo(8 * MIB);
+    assertThat(machine.messenger().budget().reserved()).isZero();
+  }
+
+  /** The leader's queue has capacity for one part of each upload, and not for three. */
+  @Test
+  void uploadsSucceedAlthoughTheirFurtherPartsFillTheLeadersQueue() {
+    SimulatedCluster cluster = scenario.cluster().options(options -> {
+      options.setShards(1).setRequestTimeoutMs(60_000).setMaxValueBytes(65_536).setMaxBatchBytes(131_072);
+      options.getRaft().setMaxEntryBytes(QUEUE_BYTES).setMaxQueuedBytes(QUEUE_BYTES);
+    }).start(1);
+    node = scenario.borough(cluster.node(0));
+    Buffer whole = Buffer.buffer(new byte[2 * MIB]);
+
+    List<Future<Long>> uploads = IntStream.range(0, QUEUE_BYTES / 65_536 - 1)
+        .mapToObj(i -> node.partition("crowd/" + i).putBlob(KEY, new ListStream<>(List.of(whole), null))).toList();
+
+    scenario.await(Future.all(uploads));
+    assertThat(lengthOf("crowd/0")).isEqualTo(2 * MIB);
   }
 
   private long lengthOf(String partition) {

@@ -10,6 +10,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.client.bus.BusHost;
 import io.borough.impl.client.bus.ExposedAddresses;
 import io.borough.impl.client.bus.NodeBus;
+import io.borough.impl.client.call.BlobMemory;
 import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.feed.Feeds;
@@ -154,7 +155,8 @@ public final class ClientRuntime {
             options.getRequestTimeoutMs(), options.getStream().getMaxPendingCalls()),
         new NodeBus(new BusHost(vertx, options.getClusterName(), cluster::requestInRun, membership, routes,
             messenger.budget(), messenger.refusals(), ticker(), options.getMaxRequestsInFlight(),
-            options.getStopTimeoutMs()))));
+            options.getStopTimeoutMs())),
+        BlobMemory.of(messenger.budget())));
     views.open(vertx);
     exposed.open(bus());
   }

@@ -50,6 +50,12 @@ public record MemoryPlan(long heapBytes) {
   /** The items of HTTP batches and reads, which take more memory than their text. */
   public static final double HTTP_ITEMS_SHARE = 0.25;
 
+  /** The large pages of blobs, and the pages that are fetched ahead. They only add speed, so they get little. */
+  public static final double BLOB_PAGES_SHARE = 0.125;
+
+  /** The parts that uploads have in flight besides their first ones. They too only add speed. */
+  public static final double BLOB_PARTS_SHARE = 0.0625;
+
   /** Returns the plan for the heap of this JVM. */
   public static MemoryPlan ofJvm() {
     return new MemoryPlan(Runtime.getRuntime().maxMemory());

@@ -185,8 +185,15 @@ public sealed interface StorageMessages extends RecordMessage {
    * Asks for a scan's next page.
    *
    * @param seek null for the next entries; otherwise the key to go to first
+   * @param largeEntries 0, or the most entries of a large page of a blob, which may have the bytes of four ordinary
+   *     pages. Its values may be views that cannot grow. An earlier version gives an ordinary page
    */
-  record ScanNext(long scanId, @Nullable Buffer seek) implements StorageMessages {}
+  record ScanNext(long scanId, @Nullable Buffer seek, @Added int largeEntries) implements StorageMessages {
+    /** Asks for an ordinary page. */
+    public ScanNext(long scanId, Buffer seek) {
+      this(scanId, seek, 0);
+    }
+  }
 
   /**
    * A page of a scan. After the last page a scan that is not held is closed.

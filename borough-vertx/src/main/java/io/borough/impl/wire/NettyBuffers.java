@@ -25,4 +25,10 @@ public final class NettyBuffers {
   public static Buffer wrap(ByteBuf bytes) {
     return BufferInternal.buffer(bytes);
   }
+
+  /** Returns a buffer that can be appended to: the given one, or a copy of a view. */
+  public static Buffer growable(Buffer buffer) {
+    return ((BufferInternal) buffer).unwrap().maxCapacity() == Integer.MAX_VALUE ? buffer
+        : Buffer.buffer(buffer.length()).appendBuffer(buffer);
+  }
 }

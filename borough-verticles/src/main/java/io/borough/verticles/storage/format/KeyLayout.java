@@ -6,8 +6,10 @@ import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.wire.NettyBuffers;
 import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.apply.WriteSession;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -309,6 +311,12 @@ public final class KeyLayout {
   public static Buffer userValue(byte[] stored) {
     int header = headerBytes(stored);
     return Buffer.buffer(stored.length - header).appendBytes(stored, header, stored.length - header);
+  }
+
+  /** Returns the user's part of a stored value as a view of the array, which cannot grow. */
+  public static Buffer userValueView(byte[] stored) {
+    int header = headerBytes(stored);
+    return NettyBuffers.wrap(Unpooled.wrappedBuffer(stored, header, stored.length - header));
   }
 
   /** Returns the timer that a pointer names. */

@@ -55,6 +55,11 @@ public final class RangeIterator implements AutoCloseable {
         db, new ReadOptions().setMaxSkippableInternalKeys(maxPassed).setIgnoreRangeDeletions(true), first, end);
   }
 
+  /** Opens an iterator over a snapshot for a bulk read, whose blocks would push all others out of the block cache. */
+  public static RangeIterator uncached(RocksDB db, byte[] first, byte[] end, Snapshot snapshot) {
+    return new RangeIterator(db, new ReadOptions().setSnapshot(snapshot).setFillCache(false), first, end);
+  }
+
   /** Opens an iterator over the current state, from a key to the end of its key space. */
   public static RangeIterator toEndOfSpace(RocksDB db, byte[] first) {
     return new RangeIterator(db, first, KeyLayout.afterAll(Arrays.copyOf(first, 1)), null);

@@ -51,7 +51,7 @@ public class BlobClientTest {
 
   private static BlobClient blobOf(Partition partition, Context context) {
     PartitionClient real = (PartitionClient) shared.borough().partition(partition.name());
-    return new BlobClient(partition, real::anchor, (ContextInternal) context, SizeLimits.of(new BoroughOptions()), KEY,
+    return new BlobClient(partition, real::parts, (ContextInternal) context, SizeLimits.of(new BoroughOptions()), KEY,
         NodeClock.SYSTEM, Environment.SYSTEM, false);
   }
 

@@ -23,7 +23,6 @@ import io.borough.impl.stream.MessageStreams;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.util.concurrent.Semaphore;
 
 /**
  * Holds the parts that send a node's calls while the node runs. Partitions refer to this object and not to the parts,
@@ -32,9 +31,6 @@ import java.util.concurrent.Semaphore;
  * <p>Thread: any.
  */
 public final class ClientState {
-  private static final int MAX_PAGES_AHEAD = 8; // many readers keep a connection busy by themselves
-
-  private final Semaphore pagesAhead = new Semaphore(MAX_PAGES_AHEAD);
   private final Ticker ticker;
   private final NodeClock clock;
   private final boolean refusesSpentSources;
@@ -44,7 +40,7 @@ public final class ClientState {
   /** The parts that exist from a start of the node to its stop. */
   public record Parts(Vertx vertx, FrameMessenger messenger, Membership membership, RoutingTable routes,
       MessageStreams streams, RequestRouter router, RequestClient requests, ClientSessions sessions,
-      ByteBudget.Account turnWrites, Feeds feeds, NodeBus bus) {}
+      ByteBudget.Account turnWrites, Feeds feeds, NodeBus bus, BlobMemory blobs) {}
 
   public ClientState(Ticker ticker, NodeClock clock, boolean refusesSpentSources) {
     this.ticker = ticker;
@@ -62,10 +58,6 @@ public final class ClientState {
 
   public boolean refusesSpentSources() {
     return refusesSpentSources;
-  }
-
-  Semaphore pagesAhead() {
-    return pagesAhead;
   }
 
   public void open(Parts opened) {

@@ -48,7 +48,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -251,9 +250,14 @@ public final class PartitionCalls {
         name, new ScanOptions(options), hold, timeoutMs, node.ticker());
   }
 
-  /** Returns the permits of this node for pages of blobs that are being fetched ahead of their readers. */
-  public Semaphore pagesAhead() {
-    return node.pagesAhead();
+  /** Returns the memory with which this node reads and writes blobs faster. */
+  public BlobMemory blobMemory() {
+    return node.parts().blobs();
+  }
+
+  /** See {@link ClientState#pause}. */
+  public Future<Void> pause(long ms) {
+    return node.pause(ms);
   }
 
   /** Returns what a feed of the partition is opened with. */

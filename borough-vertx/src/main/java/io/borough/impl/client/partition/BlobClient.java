@@ -8,8 +8,6 @@ import io.borough.Transaction;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
-import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Environment;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.call.PartitionCalls;
@@ -17,6 +15,7 @@ import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.flow.Reading;
 import io.borough.impl.flow.Releasable;
 import io.borough.impl.flow.Sources;
+import io.borough.impl.probe.Probes;
 import io.borough.info.BlobInfo;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -27,8 +26,6 @@ import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -51,13 +48,13 @@ import java.util.function.LongPredicate;
  */
 final class BlobClient {
   static final int CHUNK_BYTES = 64 * 1024;
+  static final int PAGE_CHUNKS = 3; // with their keys, four exceed a page of the default size
 
-  private static final int BATCH_BYTES = 16 * CHUNK_BYTES; // chunks that share an entry of the log
-  private static final int PAGE_CHUNKS = 3; // with their keys, four exceed a page of the default size
+  private static final int PART_CHUNKS = 16; // they share an entry of the log
   private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
 
   private final Partition partition;
-  private final Function<Buffer, UploadAnchor> anchors; // by the prefix of the chunks
+  private final Function<Buffer, PartSender> senders; // by the prefix of the chunks
   private final Context context; // the caller's
   private final SizeLimits limits;
   private final Buffer key;
@@ -67,10 +64,10 @@ final class BlobClient {
   private LongPredicate condition = revision -> true;
   private Transaction publishing; // the latest run of the transaction that ends a put
 
-  BlobClient(Partition partition, Function<Buffer, UploadAnchor> anchors, Context context, SizeLimits limits,
+  BlobClient(Partition partition, Function<Buffer, PartSender> senders, Context context, SizeLimits limits,
       Buffer key, NodeClock clock, Environment environment, boolean refusesSpentSources) {
     this.partition = partition;
-    this.anchors = anchors;
+    this.senders = senders;
     this.context = context;
     this.limits = limits;
     this.clock = clock;
@@ -142,7 +139,7 @@ final class BlobClient {
         .setPageSize((int) Math.min(PAGE_CHUNKS, length / CHUNK_BYTES + 2));
     int firstEntries = offset < CHUNK_BYTES && length > 0 ? 2 : 1; // a small blob comes with its head
     return BlobReader.open(context, () -> calls.pages(all, true).onStandby(firstEntries),
-        () -> calls.deadlineAfter(calls.timeoutMs()), calls.pagesAhead(), key, offset, length);
+        () -> calls.deadlineAfter(calls.timeoutMs()), calls.blobMemory().pages(), key, offset, length);
   }
 
   /** Stores a stream, with a time to live unless that is null. */
@@ -166,12 +163,12 @@ final class BlobClient {
   private final class Writer {
     private final long beganMs = clock.wallMs();
     private final Buffer id = Buffer.buffer().appendLong(beganMs).appendLong(environment.random().nextLong());
-    private final UploadAnchor anchor = anchors.apply(chunksOf(id));
+    private final PartSender parts = senders.apply(chunksOf(id));
+    private final UploadAnchor anchor = parts.anchor();
     private final int chunkBytes = Math.min(CHUNK_BYTES, limits.maxValueBytes());
-    private final int batchBytes = Math.max(chunkBytes, Math.min(BATCH_BYTES, limits.maxBatchBytes() / 2));
+    private final int batchBytes = Math.max(chunkBytes, Math.min(limits.maxBatchBytes() / 2,
+        Probes.limit("the chunks of a blob's part", PART_CHUNKS, 1) * CHUNK_BYTES));
     private final List<Buffer> waiting = new ArrayList<>(); // the chunks of the next batch; the last may not be full
-    private final Queue<WriteBatch> unsent = new ConcurrentLinkedQueue<>(); // futures keep their functions
-    private Future<Long> written = Future.succeededFuture();
     private int chunks;
     private long bytes;
     private final Duration ttl; // null for none
@@ -185,7 +182,8 @@ final class BlobClient {
     Future<Long> write(ReadStream<Buffer> stream) {
       Promise<Void> read = Promise.promise();
       anchor.lost().onSuccess(code -> read.tryFail(code == ErrorCode.STOPPED
-          ? code.failure("the node was stopped during the upload; nothing has changed") : partsRemoved()));
+          ? code.failure("the node was stopped during the upload; nothing has changed") : PartSender.partsRemoved()));
+      parts.failure().onSuccess(read::tryFail);
       call(read, () -> {
         Sources.take(stream);
         stream.exceptionHandler(read::tryFail);
@@ -197,14 +195,20 @@ final class BlobClient {
         stream.resume();
       });
       return read.future()
-          .compose(ended -> waiting.isEmpty() ? written : writeWaiting())
+          .compose(ended -> {
+            if (!waiting.isEmpty()) {
+              writeWaiting();
+            }
+            return parts.finish();
+          })
           .andThen(ended -> anchor.stop()) // it outlasts the transaction, which a renewal would make run again
-          .compose(revision -> partition.transact(this::publish))
+          .compose(written -> partition.transact(this::publish))
           .recover(cause -> {
             call(read, stream::pause);
             giveBack(stream, cause);
             waiting.clear();
-            return chunks == 0 ? Future.failedFuture(cause) : written
+            Future<Void> ended = parts.cancel();
+            return chunks == 0 ? Future.failedFuture(cause) : ended
                 .transform(done -> partition.transact(this::abandon)) // after the last chunk
                 .transform(done -> Future.failedFuture(cause));
           });
@@ -216,15 +220,15 @@ final class BlobClient {
         return;
       }
       int chunksBefore = chunks;
-      for (int start = 0; start < buffer.length();) { // the stream may give more than a batch at once
+      for (int start = 0; start < buffer.length() && !read.future().failed();) { // a buffer may fill many batches
         start += fillChunk(buffer, start);
         if (waiting.size() == batchBytes / chunkBytes && bytes % chunkBytes == 0) {
           writeWaiting();
         }
       }
-      if (chunks > chunksBefore) {
+      if (chunks > chunksBefore && !read.future().failed()) {
         stream.pause();
-        written.onFailure(read::tryFail).onSuccess(revision -> {
+        parts.room().onSuccess(free -> {
           if (!read.future().failed()) {
             call(read, stream::resume);
           }
@@ -253,31 +257,12 @@ final class BlobClient {
       }
     }
 
-    /** Writes the waiting chunks after the batches before them. */
-    private Future<Long> writeWaiting() {
-      if (chunks == 0) {
-        written = anchor.acquire().recover(Writer::partFailure);
-      }
+    /** Makes a part of the waiting chunks. */
+    private void writeWaiting() {
       WriteBatch batch = partition.batch();
       waiting.forEach(chunk -> batch.put(chunksOf(id).appendInt(chunks++), chunk));
       waiting.clear();
-      unsent.add(batch);
-      written = written.compose(former -> anchor.guard(unsent.remove()).write().recover(Writer::partFailure));
-      return written;
-    }
-
-    /** Only the last write shows the blob: what became of a part before it is no unknown outcome for the caller. */
-    private static Future<Long> partFailure(Throwable cause) {
-      if (cause instanceof UnknownOutcomeException) {
-        return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
-            "a part of the blob was not written in time, and nothing has changed", cause));
-      }
-      return Future.failedFuture(Failures.of(cause).code() == ErrorCode.REVISION_MISMATCH ? partsRemoved() : cause);
-    }
-
-    private static BoroughException partsRemoved() {
-      return ErrorCode.UNAVAILABLE.failure("the first parts of the blob were removed, by a clear or because the upload "
-          + "could not write for too long; nothing has changed");
+      parts.add(batch, batchBytes);
     }
 
     /**
@@ -297,7 +282,7 @@ final class BlobClient {
       Buffer firstKey = anchor.isAcquired() ? chunksOf(id) : chunksOf(id).appendInt(0);
       return replaced(transaction).compose(former -> transaction.get(firstKey).map(first -> {
         if (first == null && chunks > 0) {
-          throw partsRemoved();
+          throw PartSender.partsRemoved();
         }
         if (anchor.isAcquired()) {
           transaction.delete(firstKey);

@@ -11,8 +11,10 @@ import io.borough.impl.async.Deadline;
 import io.borough.impl.client.scan.PageSource;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.flow.PullStream;
+import io.borough.impl.memory.SpareBytes;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.wire.NettyBuffers;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -22,10 +24,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.NavigableMap;
 import java.util.Queue;
-import java.util.TreeMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -39,29 +38,21 @@ import java.util.function.Supplier;
  * <p>The head lacks the size of the chunks. So a range begins at the chunk that the usual size suggests, which shows
  * the true size.
  *
- * <p>While the reader keeps up, further pages are fetched ahead. They are dropped when it pauses, so that a slow reader
- * holds one page. Each request names its first chunk, so their order does not matter.
- *
  * <p>Thread: methods may be called from any thread; the fields belong to the context.
  */
 final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements BlobStream {
   private static final int UNKNOWN = -1;
-  private static final int PAGES_AHEAD = 3;
-  private static final int FLUENT_PAGES = 4; // a reader that takes so many without waiting gets pages ahead
   private static final Backoff REOPENING = new Backoff(50, 1_000);
 
   private final Context context;
   private final Supplier<PageSource> scans;
   private final Supplier<Deadline> deadlines;
-  private final Semaphore pagesAhead;
+  private final BlobPages fetched;
   private final ScanEntry stored;
   private final BlobHead head;
   private final long offset;
-  private final Queue<Buffer> ready = new ArrayDeque<>(); // at most a page
-  private final NavigableMap<Integer, Future<ScanPage>> ahead = new TreeMap<>(); // by their first chunks
+  private final Queue<Buffer> ready = new ArrayDeque<>(); // at most a small page
   private PageSource pages;
-  private int pageChunks; // of the last page
-  private int fluentPages; // since the reader last wanted nothing
   private int nextChunk;
   private int skipBytes; // of the next chunk
   private long missingBytes; // of the range, which no page has brought yet
@@ -71,13 +62,13 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
   private int reopenings; // since the last page
   private Deadline giveUp; // begins with the first reopening that the reader waits for; otherwise null
 
-  private BlobReader(Context context, Supplier<PageSource> scans, Supplier<Deadline> deadlines, Semaphore pagesAhead,
+  private BlobReader(Context context, Supplier<PageSource> scans, Supplier<Deadline> deadlines, SpareBytes spare,
       PageSource pages, ScanEntry stored, long offset, long length) {
     super(context);
     this.context = context;
     this.scans = scans;
     this.deadlines = deadlines;
-    this.pagesAhead = pagesAhead;
+    this.fetched = new BlobPages(this::keyOf, deadlines, spare);
     this.pages = pages;
     this.stored = stored;
     this.head = BlobHead.of(stored.value());
@@ -93,11 +84,11 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
    * @param context the caller's, on which handlers run
    * @param scans returns a new held scan of the key and its chunks
    * @param deadlines returns the deadline of a read that begins now
-   * @param pagesAhead has a permit for each page that the node may be fetching ahead
+   * @param spare for large pages, and for pages that are fetched ahead
    * @return null when the key is absent
    */
   static Future<BlobStream> open(Context context, Supplier<PageSource> scans, Supplier<Deadline> deadlines,
-      Semaphore pagesAhead, Buffer key, long offset, long length) {
+      SpareBytes spare, Buffer key, long offset, long length) {
     Promise<BlobStream> opened = CallerContext.promise(context);
     PageSource pages = scans.get();
     pages.next(null)
@@ -107,7 +98,7 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
             pages.close();
             return null;
           }
-          BlobReader reader = new BlobReader(context, scans, deadlines, pagesAhead, pages, stored, offset, length);
+          BlobReader reader = new BlobReader(context, scans, deadlines, spare, pages, stored, offset, length);
           reader.takeChunks(first);
           return reader;
         })
@@ -133,8 +124,7 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
   @Override
   protected void advance() {
     if (!isWanted()) {
-      fluentPages = 0;
-      ahead.clear();
+      fetched.paused();
     }
     if (reading || !ready.isEmpty() || !hadHandler()) {
       return;
@@ -145,24 +135,10 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
       }
     } else if (missingBytes > 0) {
       reading = true;
-      nextPage().onComplete(page -> run(() -> take(page)));
+      fetched.next(pages, nextChunk, missingBytes).onComplete(page -> run(() -> takeFetched(page)));
     } else if (isWanted()) {
       emitEnd();
     }
-  }
-
-  private Future<ScanPage> nextPage() {
-    if (ahead.isEmpty() || ahead.firstKey() != nextChunk) { // also after a page of another size
-      ahead.clear();
-      ahead.put(nextChunk, pages.next(nextKey()));
-    }
-    fluentPages++;
-    while (fluentPages > FLUENT_PAGES && ahead.size() <= PAGES_AHEAD
-        && (long) ahead.size() * pageChunks * BlobClient.CHUNK_BYTES < missingBytes && pagesAhead.tryAcquire()) {
-      int first = ahead.lastKey() + pageChunks;
-      ahead.put(first, pages.next(keyOf(first)).andThen(fetched -> pagesAhead.release()));
-    }
-    return ahead.remove(nextChunk);
   }
 
   private Buffer nextKey() {
@@ -171,6 +147,10 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
 
   private Buffer keyOf(int chunk) {
     return BlobHead.chunksOf(stored.key(), head.id()).appendInt(chunk);
+  }
+
+  private void takeFetched(AsyncResult<ScanPage> page) {
+    take(page.failed() || isDone() ? page : Future.succeededFuture(fetched.cut(page.result(), nextChunk)));
   }
 
   private void take(AsyncResult<ScanPage> page) {
@@ -194,7 +174,6 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
 
   private void pageFailed(BoroughException failure) {
     free();
-    fluentPages = 0;
     // The router passes over a leader that stops, so a reopening meets STOPPED on the reader's own node.
     if (!(failure instanceof UnavailableException) || lost != null && failure.code() == ErrorCode.STOPPED) {
       fail(failure);
@@ -250,17 +229,18 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
 
   /** Takes what a page has of the range, and returns whether the page had the next chunk. */
   private boolean takeChunks(ScanPage page) {
-    pageChunks = 0;
+    boolean found = false;
     for (ScanEntry entry : page.entries()) {
       if (missingBytes > 0 && entry.key().equals(nextKey())) {
-        pageChunks++;
+        found = true;
         takeChunk(entry.value());
       }
     }
     if (missingBytes == 0) {
+      fetched.drop();
       pages.close();
     }
-    return pageChunks > 0;
+    return found;
   }
 
   private void takeChunk(Buffer chunk) {
@@ -275,7 +255,7 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
     }
     int bytes = (int) Math.min(missingBytes, chunk.length() - skipBytes);
     if (bytes > 0) { // a damaged chunk may be too short
-      ready.add(bytes == chunk.length() ? chunk : chunk.getBuffer(skipBytes, skipBytes + bytes));
+      ready.add(bytes == chunk.length() ? NettyBuffers.growable(chunk) : chunk.getBuffer(skipBytes, skipBytes + bytes));
       missingBytes -= bytes;
     }
     skipBytes = 0;
@@ -317,7 +297,7 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
 
   private void free() {
     ready.clear();
-    ahead.clear();
+    fetched.drop();
     pages.close();
   }
 }

@@ -209,16 +209,17 @@ public final class PartitionClient implements Partition {
     BoroughException bad = BlobClient.refusal(calls.limits(), key);
     try {
       return bad != null ? calls.failed(bad)
-          : use.apply(new BlobClient(this, this::anchor, CallerContext.of(calls.vertx()), calls.limits(), key,
+          : use.apply(new BlobClient(this, this::parts, CallerContext.of(calls.vertx()), calls.limits(), key,
           calls.clock(), calls.environment(), calls.refusesSpentSources()));
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }
   }
 
-  /** Returns an anchor, not acquired yet, on the keys that begin with a prefix. */
-  UploadAnchor anchor(Buffer prefix) {
-    return new UploadAnchor(calls, CallerContext.of(calls.vertx()), prefix, calls.timeoutMs());
+  /** Returns the sender of an upload's parts, whose keys begin with a prefix. */
+  PartSender parts(Buffer prefix) {
+    return new PartSender(calls, new UploadAnchor(calls, CallerContext.of(calls.vertx()), prefix, calls.timeoutMs()),
+        calls.blobMemory().parts());
   }
 
   @Override

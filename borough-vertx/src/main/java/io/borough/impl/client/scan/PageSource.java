@@ -17,6 +17,11 @@ public interface PageSource {
    */
   Future<ScanPage> next(Buffer seek);
 
+  /** Fetches a large page of at most so many entries from a key on. A source may give an ordinary page instead. */
+  default Future<ScanPage> nextLarge(Buffer seek, int entries) {
+    return next(seek);
+  }
+
   /** Returns how many entries are fetched at a time. */
   int pageEntries();
 

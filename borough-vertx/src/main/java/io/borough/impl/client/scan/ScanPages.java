@@ -97,14 +97,19 @@ public final class ScanPages implements PageSource {
 
   @Override
   public Future<ScanPage> next(Buffer seek) {
+    return nextLarge(seek, 0);
+  }
+
+  @Override
+  public Future<ScanPage> nextLarge(Buffer seek, int entries) {
     try {
-      return page(seek, Deadline.after(ticker, timeoutMs.getAsLong()));
+      return page(seek, entries, Deadline.after(ticker, timeoutMs.getAsLong()));
     } catch (BoroughException e) { // the node was stopped meanwhile
       return Future.failedFuture(Failures.received(e));
     }
   }
 
-  private Future<ScanPage> page(Buffer seek, Deadline deadline) {
+  private Future<ScanPage> page(Buffer seek, int largeEntries, Deadline deadline) {
     if (closed) {
       return Future.failedFuture(ErrorCode.SCAN_EXPIRED.failure("the scan was closed"));
     }
@@ -112,16 +117,16 @@ public final class ScanPages implements PageSource {
       return Future.failedFuture(noPageInTime());
     }
     if (busId == null) {
-      return seek == null ? open(deadline)
-          : open(deadline).compose(page -> busId == null ? Future.succeededFuture(page) : page(seek, deadline));
+      return seek == null ? open(deadline) : open(deadline)
+          .compose(page -> busId == null ? Future.succeededFuture(page) : page(seek, largeEntries, deadline));
     }
-    return nextOf(seek, deadline, 1);
+    return nextOf(seek, largeEntries, deadline, 1);
   }
 
-  /** Asks an overloaded node again: it refuses before it reads, so that the scan stays where it is. */
-  private Future<ScanPage> nextOf(Buffer seek, Deadline deadline, int attempt) {
+  /** Asks an overloaded node again, for an ordinary page: it refuses before it reads, so the scan has not moved. */
+  private Future<ScanPage> nextOf(Buffer seek, int largeEntries, Deadline deadline, int attempt) {
     long remainingMs = Math.max(1, deadline.remainingMs());
-    return messenger.get().<ScanPage>request(busId, new ScanNext(scanId, seek), remainingMs)
+    return messenger.get().<ScanPage>request(busId, new ScanNext(scanId, seek, largeEntries), remainingMs)
         .recover(cause -> {
           BoroughException failure = Failures.of(cause);
           long waitMs = RetryPolicy.waitMs(attempt, failure.code(), 1, ticker.environment().random());
@@ -129,7 +134,7 @@ public final class ScanPages implements PageSource {
             return Future.failedFuture(asRead(failure));
           }
           return vertx.timer(waitMs, TimeUnit.MILLISECONDS)
-              .compose(waited -> nextOf(seek, deadline, attempt + 1));
+              .compose(waited -> nextOf(seek, 0, deadline, attempt + 1));
         });
   }
 

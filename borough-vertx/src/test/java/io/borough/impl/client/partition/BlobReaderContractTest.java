@@ -3,7 +3,9 @@ package io.borough.impl.client.partition;
 import io.borough.error.BoroughException;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.call.BlobMemory;
 import io.borough.impl.client.scan.PageSource;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.testing.FailingPullStreamContract;
@@ -12,7 +14,6 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
 @UnitTest
@@ -53,6 +54,6 @@ class BlobReaderContractTest extends FailingPullStreamContract<Buffer> {
       }
     };
     return BlobReader.open(vertx.getOrCreateContext(), () -> pages, () -> Deadline.after(Ticker.SYSTEM, 0),
-        new Semaphore(3), key, 0, Long.MAX_VALUE).result();
+        BlobMemory.of(ByteBudget.ofHeap()).pages(), key, 0, Long.MAX_VALUE).result();
   }
 }

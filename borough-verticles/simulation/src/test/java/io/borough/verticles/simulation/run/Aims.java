@@ -41,6 +41,8 @@ final class Aims {
       entry("a backup is deleted", List.of(BACKUPS)),
       entry("a backup is interrupted", FAILING_BACKUPS),
       entry("a batch leaves a timer for the next one", List.of("workload Timers")),
+      entry("a blob is read in a large page",
+          List.of("workload Downloads", "limit the pages of a blob before those ahead")),
       entry("a call is withdrawn from a deadlock", List.of("workload Circles")),
       entry("a commit handler runs after its actor was deactivated",
           List.of("workload Subscriptions", "an election under a room alone", "failing turns of a room")),
@@ -95,6 +97,8 @@ final class Aims {
       entry("an erasure waits for the purge of a split", List.of(ERASURES, SPLITS, QUIET)),
       entry("an id is refused for its stream alone", List.of("workload Repeats")),
       entry("an interleaved snapshot continues within an arc", HELD_BUILD),
+      entry("an upload has several parts in flight",
+          List.of("workload Downloads", "limit the chunks of a blob's part")),
       entry("one run of a periodic timer makes up for several", List.of("workload Timers", "fault OUTAGE")),
       entry("the backup of the log begins anew", List.of(BACKUPS, "workload Histories", "a gap in the log")));
 

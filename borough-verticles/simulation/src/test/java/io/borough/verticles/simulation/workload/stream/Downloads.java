@@ -15,12 +15,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Slow readers download blobs of several pages, of which some are replaced meanwhile. A download gives exactly the
- * bytes of the version that it has opened. It fails only if its blob has changed, if its reader has waited for a whole
- * deadline, or with its caller's node.
+ * Slow and fast readers download blobs of several pages, of which some are replaced meanwhile. A download gives exactly
+ * the bytes of the version that it has opened. It fails only if its blob has changed, if its reader has waited for a
+ * whole deadline, or with its caller's node.
  */
 public final class Downloads implements Workload {
-  private static final int BYTES = 400_000;
+  private static final int SLOW_BYTES = 400_000;
+  private static final int FAST_BYTES = 1_400_000; // two parts, and a large page where a seed shrinks the limit
   private static final int LAST_BACKOFF_MS = 1_000; // a download does not begin a wait that would end too late
   private static final Buffer KEY = Buffer.buffer("film");
 
@@ -36,22 +37,25 @@ public final class Downloads implements Workload {
   @Override
   public void start(Users given) {
     users = given;
-    users.repeat("slow download", 1_500, (node, id) -> {
-      Partition partition = node.partition("download/" + id);
-      int offset = users.random().nextBoolean() ? 0 : users.random().nextInt(BYTES / 2);
-      Buffer film = content(id);
-      return upload(partition, film).compose(stored -> partition.getBlob(KEY, offset, BYTES))
-          .compose(blob -> new Download(node, partition, blob, film.getBuffer(offset, BYTES)).run());
-    });
+    users.repeat("slow download", 1_500, (node, id) -> download(node, id, SLOW_BYTES, 1));
+    users.repeat("fast download", 4_000, (node, id) -> download(node, id, FAST_BYTES, 16));
+  }
+
+  private Future<Void> download(Borough node, long id, int length, int chunksPerPause) {
+    Partition partition = node.partition("download/" + length + "/" + id);
+    int offset = users.random().nextBoolean() ? 0 : users.random().nextInt(SLOW_BYTES / 2);
+    Buffer film = content(id, length);
+    return upload(partition, film).compose(stored -> partition.getBlob(KEY, offset, length))
+        .compose(blob -> new Download(node, partition, blob, film.getBuffer(offset, length), chunksPerPause).run());
   }
 
   private static Future<?> upload(Partition partition, Buffer bytes) {
     return partition.putBlob(KEY, new ListStream<>(List.of(bytes), null));
   }
 
-  private static Buffer content(long id) {
-    Buffer bytes = Buffer.buffer(BYTES);
-    IntStream.range(0, BYTES / Long.BYTES).forEach(index -> bytes.appendLong(id * BYTES + index));
+  private static Buffer content(long id, int length) {
+    Buffer bytes = Buffer.buffer(length);
+    IntStream.range(0, length / Long.BYTES).forEach(index -> bytes.appendLong(id * length + index));
     return bytes;
   }
 
@@ -60,7 +64,7 @@ public final class Downloads implements Workload {
     return whole + " whole downloads";
   }
 
-  /** Asks for one chunk at a time. */
+  /** Asks for some chunks at a time, and pauses after them. */
   private final class Download {
     private final Borough node;
     private final Partition partition;
@@ -68,9 +72,12 @@ public final class Downloads implements Workload {
     private final Buffer expected;
     private final Buffer received = Buffer.buffer();
     private final boolean replaced = users.random().nextInt(3) == 0;
+    private final int chunksPerPause;
+    private int chunks;
     private long askedMs;
 
-    Download(Borough node, Partition partition, BlobStream blob, Buffer expected) {
+    Download(Borough node, Partition partition, BlobStream blob, Buffer expected, int chunksPerPause) {
+      this.chunksPerPause = chunksPerPause;
       this.node = node;
       this.partition = partition;
       this.blob = blob;
@@ -81,7 +88,10 @@ public final class Downloads implements Workload {
       Promise<Void> ended = Promise.promise();
       blob.pause().exceptionHandler(ended::fail).endHandler(ended::complete).handler(chunk -> {
         received.appendBuffer(chunk);
-        Vertx.currentContext().owner().setTimer(1 + users.random().nextInt(1_500), timer -> ask());
+        askedMs = users.nowMs();
+        if (++chunks % chunksPerPause == 0) {
+          Vertx.currentContext().owner().setTimer(1 + users.random().nextInt(1_500), timer -> ask());
+        }
       });
       ask();
       Future<?> change = replaced ? upload(partition, Buffer.buffer("another film")) : Future.succeededFuture();
@@ -91,7 +101,7 @@ public final class Downloads implements Workload {
 
     private void ask() {
       askedMs = users.nowMs();
-      blob.fetch(1);
+      blob.fetch(chunksPerPause);
     }
 
     private Future<Void> checkWhole() {
