@@ -31,7 +31,7 @@ import java.util.UUID;
  * the frame.
  */
 public final class FrameWriter {
-  /** A larger frame is sent before the end of the tick. */
+  /** No version of a node adds a message to a larger frame. */
   public static final int MAX_FRAME_BYTES = 1 << 20;
   public static final int VERSION = 3; // 1 had no cluster; in 1 and 2 every message had a version of its own
   static final int CALL = 1;

@@ -16,7 +16,6 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.transport.frame.FrameWriter;
-import io.borough.impl.transport.frame.Lane;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
 import io.vertx.core.Context;
@@ -41,8 +40,8 @@ import java.util.function.Consumer;
  */
 final class FrameSender {
   private static final long LEAST_WINDOW = 16 << 10; // in flight for each of many streams
-  /** A reader gets nothing of a frame before all of it has come. With small frames it reads while its writer writes. */
-  private static final int STREAM_FRAME_BYTES = 256 << 10;
+  /** A peer gets nothing of a frame before all of it has come. With small frames it reads while this node writes. */
+  private static final int FULL_FRAME_BYTES = 256 << 10;
 
   private final Context context;
   private final ConnectionTable table;
@@ -281,8 +280,7 @@ final class FrameSender {
   }
 
   private void flushIfFull(PeerLane lane) {
-    int fullBytes = lane.number() == Lane.STREAMS.ordinal() ? STREAM_FRAME_BYTES : FrameWriter.MAX_FRAME_BYTES;
-    if (lane.hasFrame() && lane.frame().length() >= fullBytes) {
+    if (lane.hasFrame() && lane.frame().length() >= FULL_FRAME_BYTES) {
       flush(lane);
     }
   }
