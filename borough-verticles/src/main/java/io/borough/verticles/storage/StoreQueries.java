@@ -330,7 +330,7 @@ final class StoreQueries {
       if (stores.scans().isOfAnother(request.scanId(), inbound.from())) {
         throw ErrorCode.FORBIDDEN.failure("the scan belongs to another node");
       }
-      return stores.scans().next(request);
+      return stores.scans().next(inbound.hasSpareBytes() ? request : new ScanNext(request.scanId(), request.seek()));
     });
   }
 

@@ -17,8 +17,10 @@ import io.borough.verticles.kit.ByteSource;
 import io.borough.verticles.kit.SharedNode;
 import io.borough.verticles.kit.Waits;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 import io.vertx.junit5.VertxExtension;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,6 +72,64 @@ class BlobUploadsTest {
 
     assertThat(failure(upload).code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(await(keys(partition))).isEmpty();
+  }
+
+  /** Its loop counts a buffer only after the handler has returned, as many sources do. */
+  private static final class LoopingSource implements ReadStream<Buffer> {
+    private static final int BUFFERS = 6;
+
+    private Handler<Buffer> reader;
+    private Handler<Void> end;
+    private boolean paused;
+    private int given;
+
+    @Override
+    public ReadStream<Buffer> resume() {
+      paused = false;
+      for (; !paused && given < BUFFERS; given++) {
+        reader.handle(Buffer.buffer(new byte[MIB]));
+      }
+      if (!paused) {
+        end.handle(null);
+      }
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> pause() {
+      paused = true;
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> fetch(long amount) {
+      return resume();
+    }
+
+    @Override
+    public ReadStream<Buffer> handler(Handler<Buffer> next) {
+      reader = next;
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> endHandler(Handler<Void> next) {
+      end = next;
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> exceptionHandler(Handler<Throwable> next) {
+      return this;
+    }
+  }
+
+  @Test
+  void aSourceIsNotResumedWithinItsOwnHandler() {
+    Future<Long> upload = Future.future(stored ->
+        vertx.runOnContext(now -> node.partition("loop").putBlob(KEY, new LoopingSource()).onComplete(stored)));
+
+    assertThat(await(upload)).isEqualTo((long) LoopingSource.BUFFERS * MIB);
   }
 
   /** {@code collect} sets the handler of the end after that of the data, when an empty blob has ended already. */

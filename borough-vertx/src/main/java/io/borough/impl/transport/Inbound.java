@@ -59,6 +59,11 @@ public interface Inbound<M extends WireMessage> {
     return true;
   }
 
+  /** Returns whether a reply may be larger than it must be, without taking the capacity of the caller's other calls. */
+  default boolean hasSpareBytes() {
+    return true;
+  }
+
   /**
    * Returns whether earlier replies to the caller have taken more than its share of the budget. A service that cannot
    * refuse its reply asks before it begins, and then fails the call with {@link ByteBudget#exhausted}.

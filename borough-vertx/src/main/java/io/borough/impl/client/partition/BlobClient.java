@@ -226,9 +226,10 @@ final class BlobClient {
           writeWaiting();
         }
       }
-      if (chunks > chunksBefore && !read.future().failed()) {
+      Future<Void> room = chunks > chunksBefore && !read.future().failed() ? parts.room() : Future.succeededFuture();
+      if (!room.isComplete()) { // a source that is resumed within its handler may give the same buffer again
         stream.pause();
-        parts.room().onSuccess(free -> {
+        room.onSuccess(free -> {
           if (!read.future().failed()) {
             call(read, stream::resume);
           }

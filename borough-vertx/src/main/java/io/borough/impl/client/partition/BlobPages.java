@@ -2,11 +2,12 @@ package io.borough.impl.client.partition;
 
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.scan.PageSource;
-import io.borough.impl.memory.Reservation;
 import io.borough.impl.memory.SpareBytes;
+import io.borough.impl.memory.SpareBytes.Loan;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.probe.Probes;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -34,6 +35,7 @@ final class BlobPages {
   private final IntFunction<Buffer> keys;
   private final Supplier<Deadline> deadlines;
   private final SpareBytes spare;
+  private final Context context;
   private final int pagesBeforeAhead = Probes.limit("the pages of a blob before those ahead", FLUENT_PAGES, 0);
   private final NavigableMap<Integer, Fetch> ahead = new TreeMap<>(); // by their first chunks
   private Fetch awaited; // or null
@@ -47,12 +49,12 @@ final class BlobPages {
    * A page that was asked for.
    *
    * @param chunks how many are expected
-   * @param reservation null for the small page that every reader may hold
+   * @param loan null for the small page that every reader may hold
    */
-  private record Fetch(Future<ScanPage> page, int chunks, boolean large, Reservation reservation) {
+  private record Fetch(Future<ScanPage> page, int chunks, boolean large, Loan loan) {
     void release() {
-      if (reservation != null) {
-        page.onComplete(arrived -> reservation.release());
+      if (loan != null) {
+        page.onComplete(arrived -> loan.release());
       }
     }
   }
@@ -63,10 +65,11 @@ final class BlobPages {
    * @param keys returns the key of a chunk
    * @param deadlines returns the deadline of a read that begins now
    */
-  BlobPages(IntFunction<Buffer> keys, Supplier<Deadline> deadlines, SpareBytes spare) {
+  BlobPages(IntFunction<Buffer> keys, Supplier<Deadline> deadlines, SpareBytes spare, Context context) {
     this.keys = keys;
     this.deadlines = deadlines;
     this.spare = spare;
+    this.context = context;
   }
 
   /**
@@ -76,7 +79,9 @@ final class BlobPages {
    */
   Future<ScanPage> next(PageSource scan, int chunk, long missingBytes) {
     long end = chunk + (missingBytes - 1) / BlobClient.CHUNK_BYTES + 1;
-    fluentPages++;
+    if (++fluentPages % MAX_PAGES_BEFORE_LARGE == 0) { // a leader gives small pages also while its memory is scarce
+      largeChunks = LARGE_CHUNKS;
+    }
     if (ahead.isEmpty() || ahead.firstKey() != chunk) { // also after a page of another size
       dropAhead();
       Fetch large = tryLarge(scan, chunk, end);
@@ -99,24 +104,24 @@ final class BlobPages {
     if (large != null) {
       return large;
     }
-    Reservation reservation = reserve(BlobClient.PAGE_CHUNKS);
-    return reservation == null ? null : small(scan, first, reservation);
+    Loan loan = reserve(BlobClient.PAGE_CHUNKS);
+    return loan == null ? null : small(scan, first, loan);
   }
 
   private Fetch tryLarge(PageSource scan, int first, long end) {
     int chunks = (int) Math.min(largeChunks, end - first);
-    Reservation reservation =
+    Loan loan =
         fluentPages > pagesBeforeLarge && quick && chunks > BlobClient.PAGE_CHUNKS ? reserve(chunks) : null;
-    return reservation == null ? null
-        : new Fetch(timed(scan.nextLarge(keys.apply(first), chunks)), chunks, true, reservation);
+    return loan == null ? null
+        : new Fetch(timed(scan.nextLarge(keys.apply(first), chunks)), chunks, true, loan);
   }
 
-  private Fetch small(PageSource scan, int first, Reservation reservation) {
-    return new Fetch(timed(scan.next(keys.apply(first))), smallChunks, false, reservation);
+  private Fetch small(PageSource scan, int first, Loan loan) {
+    return new Fetch(timed(scan.next(keys.apply(first))), smallChunks, false, loan);
   }
 
-  private Reservation reserve(int chunks) {
-    return spare.tryReservation((long) chunks * BlobClient.CHUNK_BYTES);
+  private Loan reserve(int chunks) {
+    return spare.tryLoan((long) chunks * BlobClient.CHUNK_BYTES, context);
   }
 
   private Future<ScanPage> timed(Future<ScanPage> page) {
@@ -140,7 +145,7 @@ final class BlobPages {
       Probes.reached("a blob is read in a large page");
       ScanPage rest = new ScanPage(page.scanId(), entries.subList(count, entries.size()), page.last());
       ahead.put(chunk + count,
-          new Fetch(Future.succeededFuture(rest), rest.entries().size(), true, fetch.reservation()));
+          new Fetch(Future.succeededFuture(rest), rest.entries().size(), true, fetch.loan()));
     } else {
       fetch.release();
     }

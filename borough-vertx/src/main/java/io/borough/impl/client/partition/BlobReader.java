@@ -68,7 +68,7 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
     this.context = context;
     this.scans = scans;
     this.deadlines = deadlines;
-    this.fetched = new BlobPages(this::keyOf, deadlines, spare);
+    this.fetched = new BlobPages(this::keyOf, deadlines, spare, context);
     this.pages = pages;
     this.stored = stored;
     this.head = BlobHead.of(stored.value());

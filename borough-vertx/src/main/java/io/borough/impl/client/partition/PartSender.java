@@ -8,9 +8,10 @@ import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.routing.RetryPolicy;
-import io.borough.impl.memory.Reservation;
 import io.borough.impl.memory.SpareBytes;
+import io.borough.impl.memory.SpareBytes.Loan;
 import io.borough.impl.probe.Probes;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -36,8 +37,9 @@ final class PartSender {
   private final PartitionCalls partition;
   private final UploadAnchor anchor;
   private final SpareBytes spare;
+  private final Context context;
   private final Queue<WriteBatch> unsent = new ArrayDeque<>(); // what the source gave before it paused
-  private final Queue<Reservation> further = new ArrayDeque<>(); // for each part beyond one, sent or being gathered
+  private final Queue<Loan> further = new ArrayDeque<>(); // for each part beyond one, sent or being gathered
   private final Promise<Throwable> failure = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
   private Promise<Void> room; // null while the source does not wait
@@ -48,10 +50,11 @@ final class PartSender {
   private boolean finished; // no part is added any more
   private boolean cancelled;
 
-  PartSender(PartitionCalls partition, UploadAnchor anchor, SpareBytes spare) {
+  PartSender(PartitionCalls partition, UploadAnchor anchor, SpareBytes spare, Context context) {
     this.partition = partition;
     this.anchor = anchor;
     this.spare = spare;
+    this.context = context;
   }
 
   UploadAnchor anchor() {
@@ -157,7 +160,7 @@ final class PartSender {
     if (inFlight > 0 && (!quick || refused || inFlight == MAX_IN_FLIGHT || !anchor.isAcquired())) {
       return false;
     }
-    Reservation more = further.size() < inFlight ? spare.tryReservation(partBytes) : null;
+    Loan more = further.size() < inFlight ? spare.tryLoan(partBytes, context) : null;
     if (more != null) {
       further.add(more);
     }

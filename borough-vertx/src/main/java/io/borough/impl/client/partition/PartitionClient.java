@@ -43,6 +43,7 @@ import io.borough.info.ExportInfo;
 import io.borough.info.PartitionInfo;
 import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -218,8 +219,9 @@ public final class PartitionClient implements Partition {
 
   /** Returns the sender of an upload's parts, whose keys begin with a prefix. */
   PartSender parts(Buffer prefix) {
-    return new PartSender(calls, new UploadAnchor(calls, CallerContext.of(calls.vertx()), prefix, calls.timeoutMs()),
-        calls.blobMemory().parts());
+    Context context = CallerContext.of(calls.vertx());
+    return new PartSender(calls, new UploadAnchor(calls, context, prefix, calls.timeoutMs()),
+        calls.blobMemory().parts(), context);
   }
 
   @Override

@@ -81,6 +81,11 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
   }
 
   @Override
+  public boolean hasSpareBytes() {
+    return account.reserved() < account.maxBytes() / 4 && !account.isScarce();
+  }
+
+  @Override
   public boolean hasUnreadReplies() {
     return bytes.hasUnreadReplies();
   }

@@ -9,7 +9,7 @@ import java.util.Deque;
  * none. They are created on first use. Thread: the messenger's.
  */
 final class SpareArrays {
-  /** A full frame, with a chunk of a stream and one read from a socket after it. */
+  /** A large page of a blob, or a frame of an earlier version, and one read from a socket after it. */
   static final int BYTES = FrameWriter.MAX_FRAME_BYTES + (192 << 10);
 
   private static final int MAX_COUNT = 2;

@@ -10,6 +10,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.SpareBytes;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.testing.Futures;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
@@ -59,6 +60,23 @@ class BlobReadAheadTest {
       assertThat(budget.reserved()).isZero();
       assertThat(asked).allMatch(chunk -> chunk < CHUNKS);
     }).completeNow());
+  }
+
+  /** The context of a worker with a pool of its own runs no task afterwards, so no page would ever arrive. */
+  @Test
+  void theBytesOfPagesInFlightReturnWhenTheirReaderIsUndeployed(Vertx vertx) {
+    String reader = Futures.await(vertx.deployVerticle(context -> {
+      read(vertx);
+      while (largePages < 4) {
+        unanswered.remove().run();
+      }
+      return Future.succeededFuture();
+    }));
+    assertThat(budget.reserved()).isPositive();
+
+    Futures.await(vertx.undeploy(reader));
+
+    assertThat(budget.reserved()).isZero();
   }
 
   @Test

@@ -179,9 +179,10 @@ class FrameSenderTest {
     PendingCalls.Call second = pending.add(PEER, System.nanoTime() + 60_000_000_000L, Promise.promise(),
         new BootstrapRequest());
     go(() -> {
-      sender.request(first, LARGE);
+      WriteRequest overHalf = new WriteRequest(ShardId.of(1), null, new byte[150_000]);
+      sender.request(first, overHalf);
       assertThat(bus.frames).isEmpty();
-      sender.request(second, LARGE);
+      sender.request(second, overHalf);
       assertThat(bus.frames).hasSize(1);
       sender.flushAll();
       assertThat(bus.frames).hasSize(1);
