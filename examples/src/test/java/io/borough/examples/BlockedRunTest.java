@@ -55,6 +55,7 @@ import org.openqa.selenium.Keys;
 /** An operator finds, reads and repairs the runs of real workflows: by the command, HTTP, Java and the console. */
 @ProcessTest
 @NeedsBrowser
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class BlockedRunTest {
   private static final String TROUBLE = "<b>no\u001b[2J answer";
   private static final long TICKET = 9_007_199_254_740_993L;

@@ -40,6 +40,7 @@ import org.openqa.selenium.Keys;
 /** An operator learns of blocked runs, and lists, reads, repairs, cancels and terminates runs in the console. */
 @ProcessTest
 @NeedsBrowser
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class RunsPageTest {
   private static final String LISTED = "#runs tbody th > a";
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the code of docs/guide/workflows.md and docs/guide/composing-workflows.md. */
 @NodeTest
 @BoroughTest(nodes = 1, strict = true, callSeconds = 60)
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class WorkflowRecipeTest {
   private static final Map<String, String> BOOKED = new ConcurrentHashMap<>(); // by the ids of the tasks
   private static final Signal<String> NOTICE = Signal.of("notice", String.class);

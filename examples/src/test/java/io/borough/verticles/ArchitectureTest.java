@@ -292,7 +292,7 @@ class ArchitectureTest {
   @Test
   void theClientSideNeedsVertxCoreAlone() {
     classes().that().resideInAPackage("io.borough..").and().resideOutsideOfPackage("io.borough.verticles..")
-        .and().resideOutsideOfPackages("io.borough.junit5", "io.borough.cluster..", "io.borough.workflows")
+        .and().resideOutsideOfPackages("io.borough.junit5", "io.borough.cluster..", "io.borough.workflows..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
             "io.borough.codec", "io.borough.info", "io.borough.web", "io.borough.impl..", "java..", "javax..",
             "io.vertx..", "io.netty..", "com.fasterxml.jackson..")
@@ -360,10 +360,18 @@ class ArchitectureTest {
 
   @Test
   void workflowsUseOnlyThePublicApi() {
-    classes().that().resideInAPackage("io.borough.workflows")
+    classes().that().resideInAPackage("io.borough.workflows..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
-            "io.borough.codec", "io.borough.info", "io.borough.workflows", "java..", "io.vertx..",
+            "io.borough.codec", "io.borough.info", "io.borough.workflows..", "java..", "io.vertx..",
             "com.fasterxml.jackson..")
+        .check(classes);
+  }
+
+  @Test
+  void theDeprecatedRulesOfWorkflowsHaveOneEntrance() {
+    noClasses().that().resideOutsideOfPackage("io.borough.workflows.impl.inferred")
+        .should().dependOnClassesThat(resideInAPackage("io.borough.workflows.impl.inferred")
+            .and(not(describe("InferredRun", type -> type.getName().contains(".InferredRun")))))
         .check(classes);
   }
 
@@ -382,7 +390,8 @@ class ArchitectureTest {
   @Test
   void theApiHasNoOtherPackages() {
     classes().that()
-        .resideOutsideOfPackages("io.borough.impl..", "io.borough.verticles..", "io.borough.cluster.impl..")
+        .resideOutsideOfPackages("io.borough.impl..", "io.borough.verticles..", "io.borough.cluster.impl..",
+            "io.borough.workflows.impl..")
         .should().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
             "io.borough.info", "io.borough.web", "io.borough.junit5", "io.borough.cluster", "io.borough.workflows")
         .check(classes);

@@ -3,6 +3,7 @@ package io.borough.workflows;
 import io.borough.Borough;
 import io.borough.Subscription;
 import io.borough.error.HandlerException;
+import io.borough.workflows.impl.RunRow;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 

@@ -17,22 +17,26 @@ import java.util.function.Function;
  * <p>Steps that begin before an {@link Step#await} run side by side. A run ends only when all its steps have, and a
  * refusal that the method never awaits fails it too.
  *
- * <p>A step's name has 1 to 48 bytes of UTF-8, without {@code #} and control characters. It may be used again, as in a
- * loop: the second step {@code pay} is stored and shown as {@code pay#2}, and its undo as {@code pay#2#undo}.
- * <b>Steps of one name differ only by their arguments</b>, so other arguments block the run. Loop over a list or a
- * sorted collection: the order of {@link java.util.Map#copyOf} and {@link java.util.Set#of} changes with the process.
+ * <p><b>A step is its name.</b> The name of a task, a call or a child occurs once in a run, so name each step of a loop
+ * after its item, as in {@code "pay-" + person.id()}. The other steps may repeat their names: the second sleep {@code
+ * rest} is shown as {@code rest#2}. The undo of {@code pay} is {@code pay#undo}. A name of more than 48 bytes, or with
+ * {@code #} or a control character, is shown as its beginning and a hash.
+ *
+ * <p>A run is blocked if a step's call differs from the stored one, or if the method misses a stored step. So loop over
+ * a list or a sorted collection: the order of {@link java.util.Map#copyOf} and {@link java.util.Set#of} changes with the
+ * process. A run that has begun under the deprecated {@code WorkflowDeclaration.of} has other rules for names.
  *
  * <p>A run has at most 1,000 steps, 100 of them open, and 1 MiB of outcomes. The arguments of a step have at most 64
  * KiB, and those of steps that begin together 2 MiB. A step that passes a bound or breaks a rule does not begin, and
  * the run is {@link WorkflowState#BLOCKED blocked}.
  *
- * <p>Thread: that of the workflow's method, during its call. A step in a parallel stream blocks the run.
+ * <p>Thread: that of the workflow's method, during its call. A step on another thread blocks the run.
  */
 public sealed interface Flow permits Replay {
   /**
    * Begins a {@link io.borough.Turn#callTask task}, which takes effect <b>at least once</b>. Its {@link
-   * io.borough.Task#id id} follows from the run and the step's name, and in a loop also from the arguments. So it is
-   * the same in all attempts and after a restore. A task that is cancelled, or ends with {@code TOO_MANY_FAILURES} or
+   * io.borough.Task#id id} follows from the run's id and the step's name, and from nothing else. So it is the
+   * same in all attempts and after a restore. A task that is cancelled, or ends with {@code TOO_MANY_FAILURES} or
    * {@code UNUSABLE_RESULT}, may have had its effect, and blocks the run until it is {@link Workflows#retry retried} or
    * {@link Workflows#settle settled}, unless it may {@link UndoableStep#giveUpAfter give up}.
    *
@@ -148,7 +152,8 @@ public sealed interface Flow permits Replay {
 
   /**
    * Awaits the first of several steps to end, by a success or a refusal. The run stores that winner as a step of its
-   * own. Open sleeps and waits for signals that lose are cancelled, and must not be used again. Tasks, calls and
+   * own. Open sleeps and waits for signals that lose are cancelled, and must not be used again. The signal of a loser
+   * that the method does not await is left to the next wait. Tasks, calls and
    * children that lose go on, and their refusals do not fail the run. Needs feature level 13.
    *
    * @param name the name of this step
@@ -172,7 +177,7 @@ public sealed interface Flow permits Replay {
   /**
    * Ends the method as a return does, and then begins a new <i>round</i> of the run in place of a result. The steps so
    * far are final, and are removed. The round has a new {@link #id}, the newest version and its own deadline, and keeps
-   * the signals that wait. Needs feature level 13.
+   * the signals that the method has not read. Needs feature level 13.
    *
    * @param input of the next round, at most 256 KiB as JSON. Any other type than the workflow's input blocks the run
    * @param <I> the workflow's input

@@ -1,12 +1,11 @@
 package io.borough.workflows;
 
-import static io.borough.workflows.Blockage.BOUND_PASSED;
-import static io.borough.workflows.Blockage.CHANGED_ARGUMENTS;
-import static io.borough.workflows.Blockage.CHANGED_CODE;
-import static io.borough.workflows.Blockage.CHANGED_RESULT;
-import static io.borough.workflows.Blockage.FAULTY_CODE;
-import static io.borough.workflows.Blockage.UNKNOWN_VERSION;
-import static io.borough.workflows.Blockage.UNREADABLE_STATE;
+import static io.borough.workflows.impl.Blockage.BOUND_PASSED;
+import static io.borough.workflows.impl.Blockage.CHANGED_CODE;
+import static io.borough.workflows.impl.Blockage.CHANGED_RESULT;
+import static io.borough.workflows.impl.Blockage.FAULTY_CODE;
+import static io.borough.workflows.impl.Blockage.UNKNOWN_VERSION;
+import static io.borough.workflows.impl.Blockage.UNREADABLE_STATE;
 
 import io.borough.BlockingCall;
 import io.borough.BlockingRun;
@@ -14,8 +13,14 @@ import io.borough.ServiceCall;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
-import io.borough.workflows.StepRow.Kind;
-import io.borough.workflows.StepRow.State;
+import io.borough.workflows.impl.Arguments;
+import io.borough.workflows.impl.Blockage;
+import io.borough.workflows.impl.DecodedResult;
+import io.borough.workflows.impl.StepMatching;
+import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.StepRow.Kind;
+import io.borough.workflows.impl.StepRow.State;
+import io.borough.workflows.impl.StoredUndo;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -29,17 +34,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ForkJoinTask;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * One call of a workflow's method against the stored steps of a run. It changes nothing: it finds the steps that would
  * begin, and how the call has ended.
  *
- * <p>A run that has stopped begins no step of the method, and is replayed only to find its undos. That replay meets
- * every stored step: an earlier replay has begun the step, and the outcomes that it had awaited by then never change.
+ * <p>A run that has stopped begins no step of the method, and is replayed only to find its undos. A named run needs
+ * that only for those that it has not {@link NamedUndos stored}.
  *
  * <p>Thread: one, without I/O and without a clock.
  */
@@ -47,10 +50,8 @@ final class Replay<I, R> implements Flow {
   static final int MAX_STEPS = 1_000;
   static final int MAX_OPEN_STEPS = 100;
   private static final int MAX_OUTCOME_BYTES = 1 << 20;
+  private static final int MAX_UNDO_BYTES = 1 << 20;
   static final int MAX_ARGUMENT_BYTES = 2 << 20; // of one turn: half of what it may write by default
-  private static final String CHANGE_WARNING = "a workflow's step has begun with other arguments than the method has"
-      + " for it now, and its run goes on with the stored outcome. " + StepMatcher.CAUSES
-      + ". Workflows.check names such runs, and the declaration's blockOnChangedArguments() blocks them";
   private static final String UNDO_ADVICE = ". The function of an undo must make exactly one call. Await an earlier"
       + " step into a variable outside it, and put any condition into the called method";
   private static final String LARGE_DATA = "Keep large data in an actor, and pass its key";
@@ -65,7 +66,6 @@ final class Replay<I, R> implements Flow {
   }
 
   private static final Suspension SUSPENSION = new Suspension();
-  private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
   /**
    * A step that is not stored yet.
@@ -85,8 +85,8 @@ final class Replay<I, R> implements Flow {
   private final Set<StepRow> describing; // the steps whose undos this call is only made to describe
   private final Map<StepRow, StoredUndo> described = new LinkedHashMap<>();
   private final Map<ServiceCall<?>, String> doubts = new LinkedHashMap<>();
-  private final LoopItems items;
-  private final StepMatcher matcher;
+  private final List<Begun> signalWaits = new ArrayList<>();
+  private final StepMatching matcher;
   private final Thread thread = Thread.currentThread();
   private volatile boolean isParallel; // the only field that another thread writes
   private int awaits;
@@ -111,8 +111,7 @@ final class Replay<I, R> implements Flow {
     this.undoing = undoing;
     this.describing = describing;
     this.now = run.row.started;
-    this.items = new LoopItems(run);
-    this.matcher = new StepMatcher(run, items);
+    this.matcher = run.newMatching();
   }
 
   /** Calls the method, and runs the function of no undo. */
@@ -195,6 +194,16 @@ final class Replay<I, R> implements Flow {
     return nextInput;
   }
 
+  /**
+   * Returns the waits for signals that the method has left without reading them: the losers of races, and all unread
+   * waits of a named run that continues. Under the deprecated rules such a wait keeps the next round from beginning.
+   */
+  List<StepRow> unreadWaits() {
+    boolean leavesAll = run.row.named && nextInput != null;
+    return signalWaits.stream().filter(wait -> !wait.isRead && (leavesAll || wait.isLeft)).map(wait -> wait.row)
+        .toList();
+  }
+
   /** Returns the undo that {@link #withNextUndo} has found, or null when nothing is left to undo. */
   NewStep undo() {
     return undo;
@@ -207,7 +216,7 @@ final class Replay<I, R> implements Flow {
 
   /** Returns whether {@link #callOf} may differ from the call with which the step has begun. */
   boolean hasOtherCallFor(StepRow step) {
-    return matcher.isDoubtful(step) || matcher.hasChanged(step);
+    return matcher.isDoubtful(step) || matcher.changeOf(step) != null;
   }
 
   private Replay<I, R> callMethod() {
@@ -257,7 +266,7 @@ final class Replay<I, R> implements Flow {
   private boolean hasMetAllStepsAndUndos() {
     StepRow unmet = matcher.firstUnmet();
     if (unmet != null) {
-      block(CHANGED_CODE, unmet.name, "the method does not reach the run's step " + unmet);
+      block(CHANGED_CODE, unmet.name, "the method does not reach the run's step " + unmet + matcher.advice());
       return false;
     }
     for (Call<?, ?> each : uncommitted) {
@@ -356,13 +365,9 @@ final class Replay<I, R> implements Flow {
   /** Every replay describes the call, because its function may await a step or change a variable of the method. */
   private <S, T> Call<S, T> call(String name, Kind kind, Class<S> type, String partition, ServiceCall<T> call) {
     Call<S, T> step = new Call<>(meet(name, kind, type, partition, call), type, call);
+    step.row.service = type;
     uncommitted.add(step);
     return step;
-  }
-
-  /** A task has no partition, so its interface tells who receives it. */
-  private static String methodOf(Kind kind, Class<?> type, ServiceCall<?> call) {
-    return kind == Kind.TASK ? type.getSimpleName() + "." + call.method() : call.method();
   }
 
   @Override
@@ -402,31 +407,25 @@ final class Replay<I, R> implements Flow {
   private <T> T outcomeOf(StepRow row, Buffer json, Function<Buffer, T> decoder) {
     T value = row.decoded.get(() -> read(row, () -> decoder.apply(json)));
     if (!DecodedResult.isImmutable(value)) {
-      items.addOutcome(row, json, () -> decoder.apply(json));
+      matcher.read(row, json, () -> decoder.apply(json));
     }
     return value;
   }
 
   private StepRow meetWait(String name, Kind kind, Duration limit) {
     StepRow row = meet(name, kind, null, null, null);
-    if (isNew(row) && limit != null) {
-      row.until = Run.after(now, limit);
-      setValues(row, run.inputOrder().valuesOfWait(now, row.until));
-    } else if (limit != null && row.order != null && run.inputOrder().hasChangedSince(row)) {
-      InputOrder order = run.inputOrder();
-      requireNo(matcher.obstacleToWait(row, order, order.valuesOfWait(now, Run.after(now, limit))));
+    if (limit != null) {
+      Instant until = Run.after(now, limit);
+      row.until = isNew(row) ? until : row.until;
+      requireNo(matcher.meetWait(row, now, until));
     }
     return row;
-  }
-
-  private void setValues(StepRow row, Set<Integer> values) {
-    row.values = Scalars.format(values);
-    row.order = run.inputOrder().fingerprintFor(values);
   }
 
   @Override
   public void awaitAll(List<? extends Step<?>> steps) {
     requireRunning();
+    steps.forEach(step -> ((Begun) step).isRead = true);
     steps.forEach(step -> reach(rowOf(step)));
     steps.forEach(step -> ((Begun) step).awaited = true);
     steps.stream().map(Replay::rowOf).filter(row -> !row.hasFailed()).forEach(this::pass);
@@ -447,8 +446,9 @@ final class Replay<I, R> implements Flow {
         : row.winner != 0 && !rivals.contains(row.winner)) {
       throw halt(CHANGED_CODE, row.name, row + " has begun with other steps than the method gives it now");
     }
+    steps.forEach(step -> ((Begun) step).isLeft = false);
     reach(row);
-    steps.forEach(step -> ((Begun) step).hasLost = rowOf(step).number != row.winner);
+    steps.forEach(step -> ((Begun) step).endRace(rowOf(step).number == row.winner));
     return steps.get(rivals.indexOf(row.winner));
   }
 
@@ -501,55 +501,42 @@ final class Replay<I, R> implements Flow {
   /** Returns the stored row of the method's next step, or a new one. */
   private StepRow meet(String given, Kind kind, Class<?> type, String partition, ServiceCall<?> call) {
     requireRunning();
-    int use = usesOfNames.merge(given, 1, Integer::sum);
-    String name = use == 1 ? given : given + "#" + use;
-    String method = call == null ? null : methodOf(kind, type, call);
+    String storable = matcher.storedName(given);
+    int use = usesOfNames.merge(storable, 1, Integer::sum);
+    String name = use == 1 ? storable : storable + "#" + use;
+    String method = call == null ? null : StepRow.methodOf(kind, type, call);
     StepRow wanted = new StepRow(run.steps.size() + begun.size() + 1, name, kind, method, partition);
     wanted.place = stored.size() + begun.size();
     wanted.task = kind == Kind.TASK ? run.storedNameOf(type, call) : null;
     Arguments arguments = call == null ? null
-        : encode(wanted, () -> matcher.argumentsOf(call, partition, List.of(now, run.row.started)));
+        : encode(wanted, () -> matcher.argumentsOf(wanted, call, List.of(now, run.row.started)));
     wanted.digest = arguments == null ? null : arguments.digest();
-    if (matcher.firstUnmet() == null) {
+    StepMatching.Match match = matcher.next(wanted, arguments);
+    requireNo(match.blockage());
+    if (match.row() == null) {
       return begin(given, wanted, call, arguments);
     }
-    StepMatcher.Match match = matcher.next(wanted, arguments);
-    requireNo(match.blockage());
     if (call != null && match.row().needsOperator()) {
       encode(match.row(), call::arguments); // for a retry
     }
-    if (matcher.hasChanged(match.row())) {
-      warn(CHANGED_ARGUMENTS.at(match.row().name, StepMatcher.otherArguments(match.row())
-          + ". The run goes on with the stored step, unless the method repeats that step's name or call"));
+    WorkflowFailure change = matcher.changeOf(match.row());
+    if (change != null) {
+      warn(change);
       if (describing.isEmpty()) {
-        doubts.put(call, CHANGE_WARNING);
+        doubts.put(call, matcher.warningOfChanges());
       }
     }
     return match.row();
   }
 
   private StepRow begin(String givenName, StepRow row, ServiceCall<?> call, Arguments arguments) {
-    if (run.hasStopped() || undoing != null || !describing.isEmpty()) {
-      throw suspend();
-    } else if (isInParallelStream()) {
+    if ((run.hasStopped() || undoing != null || !describing.isEmpty()) && matcher.firstUnmet() == null) {
+      throw suspend(); // only the stored steps concern such a replay
+    } else if (matcher.hasLostOrder()) {
       isParallel = true;
       throw suspend();
-    } else if (!StepRow.isValidName(givenName)) {
-      throw halt(FAULTY_CODE, null, "the name of a step has 1 to " + StepRow.MAX_NAME_BYTES
-          + " bytes without # and control characters, and is not " + givenName);
     }
-    if (arguments != null) {
-      Set<Integer> values = arguments.values();
-      setValues(row, values);
-      row.content = arguments.content();
-      List<StepRow> rounds =
-          Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList();
-      row.cause = items.causeOf(row, call, arguments, values, rounds);
-      if (rounds.size() == 2 && !run.row.hasIdsOfLevel12()) { // two steps of one name are often no loop
-        LoopWarnings.check(rounds.get(0), row);
-      }
-    }
-    requireNo(matcher.obstacleTo(row));
+    requireNo(matcher.admit(row, givenName, call, arguments, begun.stream().map(NewStep::row)));
     begun.add(newStep(row, call));
     requireAtMost(MAX_STEPS, row.place + 1, "steps. Give each step a batch of items, or use child or continueWith",
         row);
@@ -557,16 +544,12 @@ final class Replay<I, R> implements Flow {
         + begun.stream().filter(each -> each.row.kind != Kind.COMMIT && each.row.kind != Kind.FIRST).count(),
         "open steps. Await some steps before further ones begin", row);
     requireAtMost(MAX_OUTCOME_BYTES, run.outcomeBytes(), "bytes of outcomes. " + LARGE_DATA, row);
+    if (run.row.named) {
+      requireAtMost(MAX_UNDO_BYTES, StoredUndo.bytesOf(stored), "bytes of arguments of undos. " + LARGE_DATA, row);
+    }
     requireAtMost(MAX_ARGUMENT_BYTES, run.unsentBytes() + begun.stream().mapToLong(NewStep::argumentBytes).sum(),
         "bytes of arguments in steps that begin together. Await some steps before further ones begin", row);
     return row;
-  }
-
-  /** A parallel stream gives a part of its work to the calling thread, and sometimes all of it. */
-  private static boolean isInParallelStream() {
-    return STACK.walk(frames -> frames
-        .takeWhile(frame -> frame.getDeclaringClass() != Run.class)
-        .anyMatch(frame -> frame.getDeclaringClass() == ForkJoinTask.class));
   }
 
   private NewStep newStep(StepRow row, ServiceCall<?> call) {
@@ -617,7 +600,7 @@ final class Replay<I, R> implements Flow {
       lastRefusal = row.failure.toException();
       throw lastRefusal;
     }
-    items.add(row);
+    matcher.awaited(row);
   }
 
   /** Decodes a step's outcome, or the input if the step is null. */
@@ -678,9 +661,17 @@ final class Replay<I, R> implements Flow {
     final StepRow row;
     boolean awaited;
     boolean hasLost; // in first(), so its refusal does not fail the run
+    boolean isRead; // the method has asked for its outcome, or has got it as a winner
+    boolean isLeft; // it has lost its last race, and is in no open one
 
     Begun(StepRow row) {
       this.row = row;
+    }
+
+    void endRace(boolean wins) {
+      hasLost = !wins;
+      isLeft = !wins;
+      isRead |= wins;
     }
   }
 
@@ -691,10 +682,15 @@ final class Replay<I, R> implements Flow {
     private Wait(StepRow row, Function<StepRow, T> outcome) {
       super(row);
       this.outcome = outcome;
+      if (row.kind == Kind.SIGNAL) {
+        signalWaits.add(this);
+      }
     }
 
     @Override
     public T await() {
+      requireOwnThread();
+      isRead = true;
       pass(row);
       return outcome.apply(row);
     }
@@ -756,6 +752,7 @@ final class Replay<I, R> implements Flow {
         undoNeedsResult = true;
         throw suspend();
       }
+      row.undoNeedsResult |= run.row.named && isNew(row);
       return nameUndo(target -> function.run(target, outcome()), row.state == State.SUCCEEDED);
     }
 
@@ -773,12 +770,7 @@ final class Replay<I, R> implements Flow {
       row.undoable |= isNew(row);
       if (row == undoing) {
         ServiceCall<?> chosen = chooseUndo(function);
-        StepRow undoRow = new StepRow(run.steps.size() + 1, row.name + "#undo",
-            row.kind == Kind.CHILD ? Kind.CALL : row.kind, methodOf(row.kind, type, chosen), row.partition);
-        undoRow.undoes = row.number;
-        undoRow.detached = row.state == State.GAVE_UP;
-        undoRow.cause = row.cause == null ? null : row.cause + "#undo";
-        undo = newStep(undoRow, chosen);
+        undo = newStep(row.newUndo(run.steps.size() + 1, chosen), chosen);
       } else if (describing.contains(row)) {
         tryUndo(function).filter(present -> row.undo != null || matcher.fitsWhatWasDone(row, present))
             .ifPresent(present -> described.put(row, StoredUndo.of(present)));
@@ -795,8 +787,8 @@ final class Replay<I, R> implements Flow {
     private ServiceCall<?> chooseUndo(BlockingRun<S> function) {
       if (row.undo != null) {
         ServiceCall<?> known = tryUndo(function).filter(present -> row.undo.isOf(present)
-            || !matcher.hasChanged(row) && !present.method().equals(row.undo.method())).orElse(null);
-        known = known != null ? known : row.undo.toCall(type);
+            || matcher.changeOf(row) == null && !present.method().equals(row.undo.method())).orElse(null);
+        known = known != null ? known : matcher.callOf(row.undo, type);
         if (known != null) {
           return known;
         }

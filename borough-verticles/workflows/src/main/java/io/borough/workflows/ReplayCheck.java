@@ -2,6 +2,8 @@ package io.borough.workflows;
 
 import io.borough.Borough;
 import io.borough.Partition;
+import io.borough.workflows.impl.Blockage;
+import io.borough.workflows.impl.RunRow;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

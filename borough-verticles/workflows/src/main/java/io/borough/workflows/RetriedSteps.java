@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import io.borough.Partition;
 import io.borough.ScanOptions;
+import io.borough.workflows.impl.StepRow;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;

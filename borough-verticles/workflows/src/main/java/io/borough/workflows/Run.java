@@ -4,9 +4,18 @@ import io.borough.ServiceCall;
 import io.borough.TaskResult;
 import io.borough.error.HandlerException;
 import io.borough.workflows.Replay.NewStep;
-import io.borough.workflows.StepRow.Kind;
-import io.borough.workflows.StepRow.State;
 import io.borough.workflows.WorkflowStatus.OpenStep;
+import io.borough.workflows.impl.Blockage;
+import io.borough.workflows.impl.Inbox;
+import io.borough.workflows.impl.NamedSteps;
+import io.borough.workflows.impl.ReplayedRun;
+import io.borough.workflows.impl.RunRow;
+import io.borough.workflows.impl.StepMatching;
+import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.StepRow.Kind;
+import io.borough.workflows.impl.StepRow.State;
+import io.borough.workflows.impl.StoredUndo;
+import io.borough.workflows.impl.inferred.InferredRun;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +37,7 @@ import java.util.function.Supplier;
  *
  * <p>Thread: one, without I/O and without a clock.
  */
-final class Run<I, R> {
+final class Run<I, R> implements ReplayedRun {
   static final String INPUT = "input";
   static final String RESULT = "result";
   static final int MAX_VALUE_BYTES = 256 << 10; // of the input, and of the result
@@ -45,7 +54,7 @@ final class Run<I, R> {
   private final List<StepRow> stepsOfMethod = new ArrayList<>();
   private final List<StepRow> open = new ArrayList<>(); // the steps that need an outcome
   private Function<Class<?>, String> storedNames = tasks -> null;
-  private InputOrder inputOrder; // null until it is needed
+  private InferredRun inferred; // null until a run that is not named needs it
   private int lastUndone = Integer.MAX_VALUE;
   private Changes<I, R> changes = new Changes<>();
 
@@ -82,6 +91,7 @@ final class Run<I, R> {
   /** Returns the row of a new run. */
   static RunRow rowOfNew(WorkflowDeclaration<?, ?> declaration, String id, Instant now) {
     RunRow row = new RunRow(id, declaration.versions.get(declaration.versions.size() - 1), now);
+    row.named = declaration.isNamed();
     row.deadline = declaration.deadline == null ? null : after(now, declaration.deadline);
     return row;
   }
@@ -94,11 +104,6 @@ final class Run<I, R> {
 
   static HandlerException noRun() {
     return new HandlerException(404, "NO_RUN", "the partition has no run: none was started, or it has been cleared");
-  }
-
-  static HandlerException tooLarge(String what, Buffer json, int bound) {
-    return new HandlerException(413, "INPUT_TOO_LARGE", what + " has at most " + bound + " bytes, and not "
-        + json.length());
   }
 
   private void append(StepRow step) {
@@ -129,18 +134,32 @@ final class Run<I, R> {
     return name == null ? null : name + "." + call.method();
   }
 
-  InputOrder inputOrder() {
-    if (inputOrder == null) {
-      inputOrder = new InputOrder(declaration.input.codec().encode(input.get()), input);
+  /** Returns the matching of a new replay. */
+  StepMatching newMatching() {
+    if (row.named) {
+      return new NamedSteps(stepsOfMethod);
+    } else if (inferred == null) {
+      inferred = new InferredRun(this, declaration.inferredCode(input));
     }
-    return inputOrder;
+    return inferred.newMatching();
+  }
+
+  @Override
+  public RunRow row() {
+    return row;
+  }
+
+  @Override
+  public Inbox inbox() {
+    return inbox;
   }
 
   StepRow step(int number) {
     return steps.get(number - 1);
   }
 
-  List<StepRow> stepsOfMethod() {
+  @Override
+  public List<StepRow> stepsOfMethod() {
     return stepsOfMethod;
   }
 
@@ -163,7 +182,7 @@ final class Run<I, R> {
 
   /** Estimates the memory of the run. An outcome counts twice, because its step may also keep it decoded. */
   long heapBytes() {
-    long bytes = RUN_BYTES + inbox.waitingBytes() + (inputOrder == null ? 0 : inputOrder.heapBytes());
+    long bytes = RUN_BYTES + inbox.waitingBytes() + (inferred == null ? 0 : inferred.heapBytes());
     for (StepRow step : steps) {
       bytes += STEP_BYTES + 2L * step.outcomeBytes + (step.undo == null ? 0 : step.undo.bytes())
           + (step.report == null ? 0 : step.report.length());
@@ -176,13 +195,13 @@ final class Run<I, R> {
     return changes.begun.stream().mapToLong(NewStep::argumentBytes).sum();
   }
 
-  /** Returns whether this turn begins the step. */
-  boolean isUnsent(StepRow step) {
+  @Override
+  public boolean isUnsent(StepRow step) {
     return changes.begun.stream().anyMatch(each -> each.row() == step);
   }
 
-  /** Returns whether the run has failed or was cancelled, and so begins only undos. */
-  boolean hasStopped() {
+  @Override
+  public boolean hasStopped() {
     return row.failure != null;
   }
 
@@ -421,6 +440,9 @@ final class Run<I, R> {
     step.end(State.OPEN, null, null, step.kind == Kind.CHILD ? step.failure : null);
     step.began = at.now();
     step.revision = at.revision();
+    if (row.named && step.undoes != 0) { // its method may have been unknown
+      step.method = StepRow.methodOf(step.kind, step(step.undoes).service, again.call());
+    }
     changes.rows.add(step);
     changes.begun.add(again);
     if (hasStopped()) {
@@ -520,8 +542,12 @@ final class Run<I, R> {
     if (hasCome(row.deadline, at.now())) { // its timer may be late, or wait behind an earlier one
       deadlinePassed(at.now());
     }
+    catchUp(at.now());
     passSignals(at.now()); // also in a blocked run, where the timeout would otherwise overtake them
     row.blockedBy = waitForOperator(false);
+    if (row.named && (row.blockedBy != null || hasStopped()) && changes.rows.stream().anyMatch(StepRow::lacksUndo)) {
+      keepUndos(Replay.of(this)); // later code may not reach the step any more
+    }
     beginDetachedUndos(at);
     while (row.blockedBy == null && !hasStopped()) {
       if (!runMethod(at)) {
@@ -594,7 +620,9 @@ final class Run<I, R> {
       stop(replay.failure(), at.now());
       beginDetachedUndos(at);
       return false;
-    } else if (!replay.hasReturned() || !open.isEmpty()) {
+    }
+    returnUnreadSignals(replay, at.now());
+    if (!replay.hasReturned() || !open.isEmpty()) {
       return decideRace(at.now()) | passSignals(at.now());
     } else if (replay.nextInput() == null) {
       changes.result = replay.result();
@@ -607,6 +635,21 @@ final class Run<I, R> {
     return false;
   }
 
+  /**
+   * Puts the signals that the method has not read back into the inbox. It may still await a wait that has one, so that
+   * happens only when another wait or the next round needs the signal.
+   */
+  private void returnUnreadSignals(Replay<I, R> replay, Instant now) {
+    for (StepRow wait : replay.unreadWaits()) {
+      boolean isNeeded = replay.nextInput() != null
+          || open.stream().anyMatch(other -> other.kind == Kind.SIGNAL && other.hasNameOf(wait));
+      if (isNeeded && (wait.signal != 0 || wait.state == State.OPEN)) {
+        inbox.takeBack(wait);
+        cancelStep(wait, now);
+      }
+    }
+  }
+
   private static WorkflowFailure needsLevel13(String step, String what) {
     return Blockage.FEATURE_LEVEL.at(step, what + " needs feature level 13. The run goes on after the upgrade");
   }
@@ -615,12 +658,37 @@ final class Run<I, R> {
   private void beginDetachedUndos(Moment at) {
     for (StepRow step : stepsOfMethod) {
       if (step.needsDetachedUndo() && row.blockedBy == null && hasRoom()) {
-        Replay<I, R> replay = Replay.undoing(this, step);
-        if (begin(replay, replay.undo() == null ? List.of() : List.of(replay.undo()), at) && !step.isUndoBegun) {
+        beginDetachedUndo(step, at);
+        if (row.blockedBy == null && !step.isUndoBegun) {
           step.undoSkipped = true;
           changes.rows.add(step);
         }
       }
+    }
+  }
+
+  private void beginDetachedUndo(StepRow step, Moment at) {
+    if (!row.named) {
+      Replay<I, R> replay = Replay.undoing(this, step);
+      begin(replay, replay.undo() == null ? List.of() : List.of(replay.undo()), at);
+    } else if (!step.undoNeedsResult) {
+      beginNamedUndo(step, at);
+    }
+  }
+
+  /** An undo that cannot be made waits for an operator, and does not hold up the others. */
+  private void beginNamedUndo(StepRow step, Moment at) {
+    ServiceCall<?> call = NamedUndos.callOf(this, step);
+    StepRow undo = step.newUndo(steps.size() + 1, call);
+    List<NewStep> found = List.of(new NewStep(undo, call, call == null ? 0 : call.arguments().length()));
+    row.blockedBy = call == null ? null : obstacleTo(found, at);
+    undo.detached |= call == null;
+    if (row.blockedBy == null) {
+      appendAll(found, at);
+    }
+    if (call == null) {
+      abandon(undo);
+      refused(undo, NamedUndos.missing(step), null, at.now());
     }
   }
 
@@ -630,12 +698,26 @@ final class Run<I, R> {
   }
 
   private void undoNext(Moment at) {
+    if (row.named) {
+      undoNextStored(at);
+      return;
+    }
     Replay<I, R> first = Replay.of(this);
     keepUndos(first);
     Replay<I, R> replay = first.withNextUndo();
     if (begin(replay, replay.undo() == null ? List.of() : List.of(replay.undo()), at) && open.isEmpty()) {
       row.ended = at.now();
     }
+  }
+
+  private void undoNextStored(Moment at) {
+    for (StepRow step : NamedUndos.pending(this)) {
+      beginNamedUndo(step, at);
+      if (row.blockedBy != null || !awaitsOnlyDetachedUndos()) {
+        return;
+      }
+    }
+    row.ended = open.isEmpty() ? at.now() : null;
   }
 
   /** Begins all steps that a replay has found and returns true, or begins none and blocks the run. */
@@ -664,11 +746,15 @@ final class Run<I, R> {
     }
   }
 
+  /** A named run leaves the undos that do not fit into this turn to later ones. Any other run keeps their digests. */
   private void keepUndos(Replay<I, R> replay) {
     Undos.missing(this, replay).forEach((step, undo) -> {
-      long kept = steps.stream().mapToLong(each -> each.undo == null ? 0 : each.undo.bytes()).sum();
-      step.undo = kept + undo.bytes() <= StoredUndo.MAX_BYTES ? undo : undo.withoutArguments();
-      changes.rows.add(step);
+      boolean fits = StoredUndo.bytesOf(row.named ? changes.rows : steps) + undo.bytes() <= StoredUndo.MAX_BYTES;
+      if (fits || !row.named) {
+        step.undo = fits ? undo : undo.withoutArguments();
+        step.undoService = row.named ? step.service.getName() : null;
+        changes.rows.add(step);
+      }
     });
   }
 
@@ -689,6 +775,10 @@ final class Run<I, R> {
 
   /** Returns why the code would block the run as it is, or else a {@link Blockage#isWarning warning}, or null. */
   WorkflowFailure check() {
+    if (row.named && hasStopped()) {
+      return NamedUndos.pending(this).stream().filter(step -> NamedUndos.callOf(this, step) == null).findFirst()
+          .map(step -> Blockage.CHANGED_CODE.at(step.name, NamedUndos.missing(step).getMessage())).orElse(null);
+    }
     Replay<I, R> replay = hasStopped() ? Replay.of(this).withNextUndo() : Replay.of(this);
     WorkflowFailure finding = replay.blockage() != null ? replay.blockage() : replay.warning();
     return finding != null || hasStopped() ? finding : Undos.firstChange(this, replay.undoable());

@@ -4,8 +4,11 @@ import io.borough.Payload;
 import io.borough.ServiceCall;
 import io.borough.error.HandlerException;
 import io.borough.workflows.Replay.NewStep;
-import io.borough.workflows.StepRow.Kind;
-import io.borough.workflows.StepRow.State;
+import io.borough.workflows.impl.RecordJson;
+import io.borough.workflows.impl.RunRow;
+import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.StepRow.Kind;
+import io.borough.workflows.impl.StepRow.State;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Locale;
@@ -99,6 +102,12 @@ enum RunAction {
       ServiceCall<?> call = replay.callOf(step);
       if (call == null || replay.hasOtherCallFor(step)) {
         throw notRetryable("the method does not have " + step + " as it has begun. Correct that, or settle the step");
+      }
+      return call;
+    } else if (run.row.named) {
+      ServiceCall<?> call = NamedUndos.callOf(run, run.step(step.undoes));
+      if (call == null) {
+        throw notRetryable(NamedUndos.missing(run.step(step.undoes)).getMessage());
       }
       return call;
     }

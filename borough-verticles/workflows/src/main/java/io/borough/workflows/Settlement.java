@@ -2,6 +2,9 @@ package io.borough.workflows;
 
 import io.borough.Payload;
 import io.borough.error.HandlerException;
+import io.borough.workflows.impl.Arguments;
+import io.borough.workflows.impl.RecordJson;
+import io.borough.workflows.impl.StepRow;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.borough.workflows;
 
 import io.borough.TableDeclaration;
 import io.borough.codec.Codec;
+import io.borough.workflows.impl.Inbox;
+import io.borough.workflows.impl.StepRow;
 import java.util.regex.Pattern;
 
 /**

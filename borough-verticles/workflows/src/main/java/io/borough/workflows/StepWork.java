@@ -2,7 +2,9 @@ package io.borough.workflows;
 
 import io.borough.Turn;
 import io.borough.workflows.Replay.NewStep;
-import io.borough.workflows.StepRow.Kind;
+import io.borough.workflows.impl.RunRow;
+import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.StepRow.Kind;
 import io.vertx.core.Future;
 import java.util.function.Consumer;
 

@@ -1,5 +1,8 @@
 package io.borough.workflows;
 
+import io.borough.workflows.impl.Blockage;
+import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.StoredUndo;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -18,6 +18,11 @@ import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
+import io.borough.workflows.impl.Arguments;
+import io.borough.workflows.impl.Blockage;
+import io.borough.workflows.impl.Inbox;
+import io.borough.workflows.impl.RunRow;
+import io.borough.workflows.impl.StepRow;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -42,7 +47,7 @@ import java.util.function.Supplier;
  * final class CheckoutActor extends WorkflowActor<Purchase, Receipt> implements Checkout {
  *   static final Signal<Approval> APPROVAL = Signal.of("approval", Approval.class);
  *   static final WorkflowDeclaration<Purchase, Receipt> CHECKOUT =
- *       WorkflowDeclaration.of(Purchase.class, Receipt.class, CheckoutActor::run).signals(APPROVAL);
+ *       WorkflowDeclaration.named(Purchase.class, Receipt.class, CheckoutActor::run).signals(APPROVAL);
  *
  *   CheckoutActor() {
  *     super(CHECKOUT);
@@ -64,8 +69,9 @@ import java.util.function.Supplier;
  * <p>A subclass may override the methods of {@link Workflow} to check the input or the caller, and then call them. It
  * may declare state other than {@code input}, {@code result}, {@code run}, {@code steps} and {@code signal.*}, which is
  * cleared with the run. Its own timers must call methods, and must not have the ids {@code clear}, {@code version-*},
- * {@code run:*}, {@code step:*} or {@code settle:*}. Its own tasks must not have the names of steps as their keys. A
- * run without {@linkplain WorkflowDeclaration#taskIdsByArguments task ids by arguments} also reserves {@code deadline}.
+ * {@code run:*}, {@code step:*}, {@code settle:*} or {@code deadline}; only a run with {@linkplain
+ * WorkflowDeclaration#taskIdsByArguments task ids by arguments} leaves the last one free. Its own tasks must not have
+ * the names of steps as their keys.
  *
  * @param <I> the input
  * @param <R> the result
@@ -153,7 +159,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
         }
         return null;
       } else if (json.length() > Run.MAX_VALUE_BYTES) {
-        throw Run.tooLarge("the input", json, Run.MAX_VALUE_BYTES);
+        throw Inbox.tooLarge("the input", json, Run.MAX_VALUE_BYTES);
       }
       return startRun(parent, given);
     });

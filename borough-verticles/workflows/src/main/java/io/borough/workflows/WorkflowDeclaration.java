@@ -3,6 +3,8 @@ package io.borough.workflows;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
+import io.borough.workflows.impl.RunRow;
+import io.borough.workflows.impl.inferred.InferredRun;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -30,8 +33,23 @@ public final class WorkflowDeclaration<I, R> {
   final List<Integer> versions; // ascending
   final Duration deadline; // null for none
   final Duration keepFor;
-  final boolean blocksOnChanges;
-  private final Boolean idsByArguments; // null for the cluster's default
+  private final Rules rules;
+
+  /**
+   * How a replay knows a step. The other settings than the first concern only runs that are not named.
+   *
+   * @param idsByArguments null for the cluster's default
+   */
+  private record Rules(boolean named, boolean blocksOnChanges, boolean matchesByPosition, Boolean idsByArguments) {
+    static final Rules NAMED = new Rules(true, false, false, false);
+    static final Rules INFERRED = new Rules(false, false, false, null);
+
+    Rules {
+      require(!blocksOnChanges || !matchesByPosition, "matchStepsByPosition() compares no arguments, so it excludes"
+          + " blockOnChangedArguments()");
+      require(!named || !idsByArguments, "the task ids of a named workflow follow the names of its steps alone");
+    }
+  }
 
   /** A declared value, with a codec that needs no turn. */
   record Stored<T>(ValueDeclaration<T> value, Codec<T> codec, Class<?> type) {
@@ -46,11 +64,18 @@ public final class WorkflowDeclaration<I, R> {
       return new Stored<>(ValueDeclaration.of(name, codec, null), codec,
           raw instanceof Class<?> known ? known : Object.class);
     }
+
+    static <T> Stored<T> ofResult(Class<T> type) {
+      return type == Void.class ? null : of(Run.RESULT, type);
+    }
+
+    static <T> Stored<T> ofResult(TypeReference<T> type) {
+      return type.getType() == Void.class ? null : of(Run.RESULT, type);
+    }
   }
 
   private WorkflowDeclaration(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method,
-      List<Signal<?>> signals, List<Integer> versions, Duration deadline, Duration keepFor, boolean blocksOnChanges,
-      Boolean idsByArguments) {
+      List<Signal<?>> signals, List<Integer> versions, Duration deadline, Duration keepFor, Rules rules) {
     this.input = input;
     this.result = result;
     this.method = method;
@@ -58,12 +83,12 @@ public final class WorkflowDeclaration<I, R> {
     this.versions = versions;
     this.deadline = deadline;
     this.keepFor = keepFor;
-    this.blocksOnChanges = blocksOnChanges;
-    this.idsByArguments = idsByArguments;
+    this.rules = rules;
   }
 
   /**
-   * Declares a workflow with the version 1, and without signals or a deadline.
+   * Declares a workflow with the version 1, and without signals or a deadline. <b>A step is its name</b>: the name of a
+   * task, a call or a child occurs once in a run, and alone gives the step's stored outcome and its task id.
    *
    * @param input a class without type parameters that Jackson can write and read, such as a record
    * @param result such a class, or {@code Void}. A result has at most 256 KiB as JSON
@@ -74,13 +99,13 @@ public final class WorkflowDeclaration<I, R> {
    * @return the declaration
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for another class
    */
-  public static <I, R> WorkflowDeclaration<I, R> of(Class<I> input, Class<R> result, BiFunction<Flow, I, R> method) {
-    return of(Stored.of(Run.INPUT, input), result == Void.class ? null : Stored.of(Run.RESULT, result), method);
+  public static <I, R> WorkflowDeclaration<I, R> named(Class<I> input, Class<R> result, BiFunction<Flow, I, R> method) {
+    return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method, Rules.NAMED);
   }
 
   /**
-   * Declares a workflow whose input or result has type parameters, as a list has; otherwise as {@link #of(Class, Class,
-   * BiFunction)}.
+   * Declares a workflow whose input or result has type parameters, as a list has; otherwise as {@link #named(Class,
+   * Class, BiFunction)}.
    *
    * @param input such as {@code new TypeReference<List<Item>>() {}}
    * @param result a type that Jackson can write and read, or {@code Void}
@@ -90,15 +115,49 @@ public final class WorkflowDeclaration<I, R> {
    * @return the declaration
    * @throws IllegalArgumentException when Jackson cannot read a type
    */
-  public static <I, R> WorkflowDeclaration<I, R> of(TypeReference<I> input, TypeReference<R> result,
+  public static <I, R> WorkflowDeclaration<I, R> named(TypeReference<I> input, TypeReference<R> result,
       BiFunction<Flow, I, R> method) {
-    return of(Stored.of(Run.INPUT, input), result.getType() == Void.class ? null : Stored.of(Run.RESULT, result),
-        method);
+    return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method, Rules.NAMED);
   }
 
-  private static <I, R> WorkflowDeclaration<I, R> of(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method) {
+  /**
+   * Declares a workflow whose steps may share a name, and are then told apart by their arguments.
+   *
+   * @param input as for {@link #named(Class, Class, BiFunction)}
+   * @param result likewise
+   * @param method likewise
+   * @param <I> the input
+   * @param <R> the result
+   * @return the declaration
+   * @deprecated A task's id may follow its arguments and other steps' data, so the task can take effect twice after a
+   *     restore. Use {@link #named(Class, Class, BiFunction)}, under which open runs keep their rules.
+   */
+  @Deprecated
+  public static <I, R> WorkflowDeclaration<I, R> of(Class<I> input, Class<R> result, BiFunction<Flow, I, R> method) {
+    return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method, Rules.INFERRED);
+  }
+
+  /**
+   * Does as {@link #of(Class, Class, BiFunction)} for types with parameters.
+   *
+   * @param input as for {@link #named(TypeReference, TypeReference, BiFunction)}
+   * @param result likewise
+   * @param method likewise
+   * @param <I> the input
+   * @param <R> the result
+   * @return the declaration
+   * @deprecated Use {@link #named(TypeReference, TypeReference, BiFunction)}.
+   */
+  @Deprecated
+  public static <I, R> WorkflowDeclaration<I, R> of(TypeReference<I> input, TypeReference<R> result,
+      BiFunction<Flow, I, R> method) {
+    return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method, Rules.INFERRED);
+  }
+
+  private static <I, R> WorkflowDeclaration<I, R> declare(Stored<I> input, Stored<R> result,
+      BiFunction<Flow, I, R> method, Rules rules) {
     return new WorkflowDeclaration<>(input, result, Objects.requireNonNull(method, "method"), List.of(), List.of(1),
-        null, DEFAULT_KEEP_FOR, false, null);
+        null, DEFAULT_KEEP_FOR, rules);
   }
 
   /**
@@ -110,8 +169,7 @@ public final class WorkflowDeclaration<I, R> {
   public WorkflowDeclaration<I, R> signals(Signal<?>... all) {
     List<Signal<?>> listed = List.of(all);
     require(listed.stream().map(Signal::name).distinct().count() == all.length, "two signals have the same name");
-    return new WorkflowDeclaration<>(input, result, method, listed, versions, deadline, keepFor, blocksOnChanges,
-        idsByArguments);
+    return new WorkflowDeclaration<>(input, result, method, listed, versions, deadline, keepFor, rules);
   }
 
   /**
@@ -124,8 +182,7 @@ public final class WorkflowDeclaration<I, R> {
   public WorkflowDeclaration<I, R> versions(int... all) {
     List<Integer> sorted = IntStream.of(all).distinct().sorted().boxed().toList();
     require(!sorted.isEmpty() && sorted.get(0) >= 1, "versions are one or more numbers from 1 on, and not " + sorted);
-    return new WorkflowDeclaration<>(input, result, method, signals, sorted, deadline, keepFor, blocksOnChanges,
-        idsByArguments);
+    return new WorkflowDeclaration<>(input, result, method, signals, sorted, deadline, keepFor, rules);
   }
 
   /**
@@ -137,8 +194,7 @@ public final class WorkflowDeclaration<I, R> {
    */
   public WorkflowDeclaration<I, R> deadline(Duration afterStart) {
     require(afterStart.compareTo(Duration.ZERO) > 0, "the deadline is " + afterStart + ", and not more than zero");
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, afterStart, keepFor, blocksOnChanges,
-        idsByArguments);
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, afterStart, keepFor, rules);
   }
 
   /**
@@ -150,8 +206,7 @@ public final class WorkflowDeclaration<I, R> {
    */
   public WorkflowDeclaration<I, R> keepFor(Duration afterEnd) {
     require(!afterEnd.isNegative(), "keepFor is " + afterEnd + ", and not zero or more");
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, afterEnd, blocksOnChanges,
-        idsByArguments);
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, afterEnd, rules);
   }
 
   /**
@@ -160,15 +215,31 @@ public final class WorkflowDeclaration<I, R> {
    * mail from a random value, or from a loop in another order. With this setting, change arguments under new {@link
    * #versions}. It also applies to open runs, which can still be cancelled.
    *
+   * <p>This concerns only runs that have begun under {@code of}. A named run always blocks.
+   *
    * @return the new declaration
    */
   public WorkflowDeclaration<I, R> blockOnChangedArguments() {
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, true, idsByArguments);
+    return with(new Rules(rules.named, true, rules.matchesByPosition, rules.idsByArguments));
   }
 
   /**
-   * Sets how new runs derive the task ids of a loop's steps. The default is true in a cluster that was founded at
-   * feature level 13 or later, and false in an older one. Below feature level 13 the ids always follow positions.
+   * Matches steps by their positions and compares no arguments, as the release with feature level 12 does. A run then
+   * goes on although a release has reworded a repeated step. But <b>a loop in another order gets the outcomes of other
+   * items</b>. It also applies to open runs.
+   *
+   * <p>This concerns only runs that have begun under {@code of}, and excludes {@link #blockOnChangedArguments}.
+   *
+   * @return the new declaration
+   */
+  public WorkflowDeclaration<I, R> matchStepsByPosition() {
+    return with(new Rules(rules.named, rules.blocksOnChanges, true, rules.idsByArguments));
+  }
+
+  /**
+   * Sets how new runs under {@code of} derive the task ids of a loop's steps. The default is true in a cluster that was
+   * founded at feature level 13 or later, and false in an older one. Below feature level 13 the ids always follow
+   * positions. A named workflow refuses true.
    *
    * <p>Take a backup after you change this setting. A run that starts again after the restore of an earlier backup gets
    * other ids than it had, so its tasks may take effect twice.
@@ -178,13 +249,27 @@ public final class WorkflowDeclaration<I, R> {
    * @return the new declaration
    */
   public WorkflowDeclaration<I, R> taskIdsByArguments(boolean byArguments) {
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, blocksOnChanges,
-        byArguments);
+    return with(new Rules(rules.named, rules.blocksOnChanges, rules.matchesByPosition, byArguments));
+  }
+
+  private WorkflowDeclaration<I, R> with(Rules other) {
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, other);
+  }
+
+  boolean isNamed() {
+    return rules.named;
+  }
+
+  /** Returns what the deprecated rules need for a run with an input. */
+  InferredRun.Code<I> inferredCode(Supplier<I> decoder) {
+    return new InferredRun.Code<>(input.type(), input.codec(), decoder,
+        name -> signals.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow().codec,
+        rules.blocksOnChanges, rules.matchesByPosition);
   }
 
   /** The default must not follow the present level, at which a restore may start a run of level 12 again. */
   boolean hasIdsByArguments(int foundingLevel) {
-    return idsByArguments != null ? idsByArguments : foundingLevel >= RunRow.LEVEL_13;
+    return rules.idsByArguments != null ? rules.idsByArguments : foundingLevel >= RunRow.LEVEL_13;
   }
 
   private static void require(boolean valid, String message) {

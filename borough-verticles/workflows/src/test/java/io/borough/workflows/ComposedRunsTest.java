@@ -27,6 +27,7 @@ import io.borough.options.TaskOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.workflows.WorkflowStatus.OpenStep;
+import io.borough.workflows.impl.StepRow;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.TestInfo;
 /** Runs that give up, have children, continue, and take an operator's orders, on a node in the strict mode. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class ComposedRunsTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration DEADLINE = Duration.ofDays(1);

@@ -3,6 +3,8 @@ package io.borough.workflows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.ProcessTest;
+import io.borough.workflows.impl.RunRow;
+import io.borough.workflows.impl.StepRow;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Continues runs that another process has begun. The order of {@link Map#copyOf} changes with each process. */
 @ProcessTest
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class HashOrderTest {
   private static final int MOST_PEOPLE = 12; // two processes do not agree on the orders of all sizes up to this
   private static final WorkflowDeclaration<Payroll, Void> PAYROLL =

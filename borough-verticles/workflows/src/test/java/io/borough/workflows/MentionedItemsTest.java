@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import io.borough.testing.UnitTest;
+import io.borough.workflows.impl.RunRow;
+import io.borough.workflows.impl.StepRow;
 import io.vertx.core.Future;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
@@ -26,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A run begins anew, as after a restore, and its loop has the items only within longer texts or as keys of maps. */
 @UnitTest
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class MentionedItemsTest {
   private static final Run.Moment NOW = new Run.Moment(Instant.EPOCH, 1, RunRow.LEVEL_13, step -> { });
   private static final Signal<Payroll> APPROVED = Signal.of("approved", Payroll.class);
@@ -228,22 +232,25 @@ class MentionedItemsTest {
     }
   }
 
+  interface Cashier {
+    Future<Void> hand(String person);
+  }
+
   @Test
-  void aLoopWhoseFirstTaskDoesNotShowItsItemIsLoggedOnce() {
+  void anIdThatFollowsItsArgumentsIsLoggedOnce() {
     List<String> lines = new CopyOnWriteArrayList<>();
-    Logger log = Logger.getLogger(LoopWarnings.class.getName());
-    log.setFilter(line -> line.getMessage().contains("Bank.payIban") && lines.add(line.getMessage()));
-    BiConsumer<UnaryOperator<String>, UnaryOperator<String>> loop = (nameOf, ibanOf) ->
+    Logger log = Logger.getLogger("io.borough.workflows.impl.inferred.IdWarnings");
+    log.setFilter(line -> line.getMessage().contains("Cashier.hand") && lines.add(line.getMessage()));
+    Consumer<UnaryOperator<String>> loop = nameOf ->
         causes(Source.INPUT, mapOf("ann", "bob", "cat"), (flow, got) -> got.ibans().keySet().forEach(person ->
-            flow.task(nameOf.apply(person), Bank.class, bank -> bank.payIban(ibanOf.apply(person)))));
+            flow.task(nameOf.apply(person), Cashier.class, cashier -> cashier.hand(person))));
     try {
-      loop.accept(person -> "pay", person -> "acct" + person);
-      loop.accept(person -> "pay-" + person, person -> "DE" + person.hashCode());
+      loop.accept(person -> "pay-" + person);
       assertThat(lines).isEmpty();
 
-      loop.accept(person -> "pay", person -> "DE" + person.hashCode());
-      loop.accept(person -> "pay", person -> "FR" + person.hashCode());
-      assertThat(lines).singleElement().asString().contains("name each step after its item").doesNotContain("DE");
+      loop.accept(person -> "pay");
+      assertThat(lines).singleElement().asString().contains("WorkflowDeclaration.named", "taskIdsByArguments(false)")
+          .doesNotContain("bob");
     } finally {
       log.setFilter(null);
     }

@@ -2,8 +2,12 @@ package io.borough.workflows;
 
 import io.borough.error.HandlerException;
 import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.impl.Inbox;
+import io.borough.workflows.impl.RunRow;
+import io.borough.workflows.impl.StepRow;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +16,10 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /** Gives a run its events without a node, and keeps the entries and the work that its turns would write. */
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 final class RunInMemory {
   static final Signal<String> NOTE = Signal.of("note", String.class);
+  static final Signal<String> OTHER = Signal.of("other", String.class);
   private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
   final SortedMap<String, Buffer> entries = new TreeMap<>();
@@ -22,17 +28,26 @@ final class RunInMemory {
   /** Those that have neither ended nor been cancelled. */
   final List<StepRow> underWay = new ArrayList<>();
   Run<String, String> run;
+  /** Those of the last turn. */
+  Run.Changes<String, String> written;
   private long turns;
 
   /** Starts a run. */
   RunInMemory(BiFunction<Flow, String, String> method) {
-    WorkflowDeclaration<String, String> code = declare(method);
+    this(declare(method));
+  }
+
+  RunInMemory(WorkflowDeclaration<String, String> code) {
     run = new Run<>(code, () -> "input", Run.rowOfNew(code, "id", START), entries);
     advance();
   }
 
   static WorkflowDeclaration<String, String> declare(BiFunction<Flow, String, String> method) {
-    return WorkflowDeclaration.of(String.class, String.class, method).signals(NOTE);
+    return WorkflowDeclaration.of(String.class, String.class, method).signals(NOTE, OTHER);
+  }
+
+  static WorkflowDeclaration<String, String> named(BiFunction<Flow, String, String> method) {
+    return WorkflowDeclaration.named(String.class, String.class, method).signals(NOTE, OTHER);
   }
 
   /** Reads the run from its entries, as an actor with this code does. */
@@ -77,8 +92,23 @@ final class RunInMemory {
   }
 
   void signal(String text) {
+    signal(NOTE, text);
+  }
+
+  void signal(Signal<String> signal, String text) {
     Buffer json = Json.encodeToBuffer(text);
-    entries.put(Inbox.KEYS + NOTE.name() + "/" + StepRow.keyOf(run.signal(NOTE.name(), json)), json);
+    entries.put(Inbox.KEYS + signal.name() + "/" + StepRow.keyOf(run.signal(signal.name(), json)), json);
+    advance();
+  }
+
+  /** Lets time pass without any timer. */
+  void pass(Duration time) {
+    turns += time.toSeconds();
+  }
+
+  /** Takes an operator's retry. */
+  void retrySteps() {
+    RunAction.RETRY.take(run, Buffer.buffer(RunAction.RETRY.orderFor(run.row).<String>body()), moment());
     advance();
   }
 
@@ -113,6 +143,7 @@ final class RunInMemory {
 
   private void write(Run.Changes<String, String> changes) {
     turns++;
+    written = changes;
     entries.put(RunRow.KEY, run.toBuffer());
     changes.rows.forEach(step -> entries.put(StepRow.KEYS + StepRow.keyOf(step.number), step.toBuffer()));
     changes.abandoned.forEach(step -> underWay.removeIf(each -> each.number == step.number));

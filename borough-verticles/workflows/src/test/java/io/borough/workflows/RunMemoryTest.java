@@ -28,7 +28,7 @@ class RunMemoryTest {
   static final class ErrandActor extends WorkflowActor<String, String> implements Errand {
     private static final Signal<String> DONE = Signal.of("done", String.class);
     private static final WorkflowDeclaration<String, String> ERRAND = WorkflowDeclaration
-        .<String, String>of(String.class, String.class, (flow, input) -> flow.signal(DONE).await()).signals(DONE);
+        .<String, String>named(String.class, String.class, (flow, input) -> flow.signal(DONE).await()).signals(DONE);
 
     ErrandActor() {
       super(ERRAND);

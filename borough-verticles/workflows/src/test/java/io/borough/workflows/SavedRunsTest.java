@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A damaged export must not pass as a run with fewer steps, which any code would fit. */
 @UnitTest
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class SavedRunsTest {
   private static final String HEADER = """
       {"type":"header","format":"borough-export","version":1,"partition":"nap/1","omittedMessages":0,"omittedTasks":0}

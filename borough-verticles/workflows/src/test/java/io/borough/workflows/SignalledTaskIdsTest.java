@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import io.borough.testing.UnitTest;
+import io.borough.workflows.impl.RunRow;
+import io.borough.workflows.impl.StepRow;
 import io.vertx.core.Future;
 import io.vertx.core.json.Json;
 import java.time.Instant;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** A run begins anew, as after a restore, and makes a payment for each signal. */
 @UnitTest
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class SignalledTaskIdsTest {
   private static final Run.Moment NOW = new Run.Moment(Instant.EPOCH, 1, RunRow.LEVEL_13, step -> { });
   private static final Payroll NOBODY = new Payroll(Map.of());

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.TestInfo;
 /** Runs on a node. The strict mode rebuilds the actor before each turn, so every event also meets the stored form. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class WorkflowsTest {
   private static final int IN_STOCK = 10;
   private static final long SMALL = 500;

@@ -68,6 +68,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A workflow as a service: from Java, through the gateway and through an application's route, on one traced node. */
 @NodeTest
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class WorkflowServiceTest {
   private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
   private static final String TOKEN = "the-token-of-the-deliveries";

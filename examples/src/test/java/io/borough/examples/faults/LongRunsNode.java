@@ -24,6 +24,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** A node of {@link LongRunsUnderKillsTest}. A folder is the outside world, which no kill makes forget anything. */
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 public final class LongRunsNode {
   static final String OUTSIDE = "OUTSIDE_FOLDER";
   static final String TALLY = "tally/items";

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The code of the guide to limited tasks, and how limits follow the test kit's clock. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class LimitedTasksTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Queue<Response> RESPONSES = new ConcurrentLinkedQueue<>(); // then the bank accepts

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the change of a workflow that the guide shows, and the checks that find mistakes before a roll. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class WorkflowUpgradeTest {
   private static final Set<String> SENT = ConcurrentHashMap.newKeySet();
   private static final WorkflowDeclaration<String, Void> FIRST =

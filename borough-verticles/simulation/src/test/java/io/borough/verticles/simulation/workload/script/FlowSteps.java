@@ -13,6 +13,7 @@ import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
 
 /** Runs a script's steps as those of a workflow. They share two names, whatever their kinds are. */
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 record FlowSteps(Flow flow, Release release) implements Steps {
   static final List<Signal<Integer>> SIGNALS =
       List.of(Signal.of("left", Integer.class), Signal.of("right", Integer.class));

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 
 /** Reserves the items of an order, waits for its approval, pays, sleeps, commits and ships. */
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 final class CheckoutActor extends WorkflowActor<Order, String> implements Checkout {
   static final String LAPSED = "LAPSED";
   static final String REJECTED = "REJECTED";

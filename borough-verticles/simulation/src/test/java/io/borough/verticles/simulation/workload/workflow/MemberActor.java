@@ -22,6 +22,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Makes the random {@link Move moves} of each round, and then continues or returns. */
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 final class MemberActor extends WorkflowActor<Member.Input, Member.Notes> implements Member {
   static final String STOCK = "family-stock/1";
   static final String DONE = "done";

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a caller gets who awaits the result of a run, and what a lone run costs until then. */
 @NodeTest
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class SimulatedRunsTest {
   private static final int ROUNDS = 15;
   private static final Duration REST = Duration.ofMillis(113); // no multiple of a period of the nodes

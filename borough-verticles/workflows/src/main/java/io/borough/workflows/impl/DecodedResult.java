@@ -1,4 +1,4 @@
-package io.borough.workflows;
+package io.borough.workflows.impl;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * Spares later replays the decoding of a step's result. It keeps only an immutable one, because the method may change
  * any other, and the next replay must not see that. One thread.
  */
-final class DecodedResult {
+public final class DecodedResult {
   private static final int MAX_NESTING = 4; // a record may contain itself
   private static final Set<Class<?>> VALUES = Set.of(String.class, Boolean.class, Character.class, Byte.class,
       Short.class, Integer.class, Long.class, Float.class, Double.class, BigDecimal.class, BigInteger.class,
@@ -27,7 +27,7 @@ final class DecodedResult {
   private Object value;
 
   @SuppressWarnings("unchecked") // the step has the same method or signal in each replay
-  <T> T get(Supplier<T> decoder) {
+  public <T> T get(Supplier<T> decoder) {
     if (kept) {
       return (T) value;
     }
@@ -37,12 +37,12 @@ final class DecodedResult {
     return decoded;
   }
 
-  static <T> boolean isImmutable(T value) {
+  public static <T> boolean isImmutable(T value) {
     return value == null || isImmutableClass(value.getClass());
   }
 
   /** Returns whether the objects of a class are immutable, and so have no collections. */
-  static boolean isImmutableClass(Class<?> type) {
+  public static boolean isImmutableClass(Class<?> type) {
     return IMMUTABLE.get(type);
   }
 

@@ -1,9 +1,14 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.inferred;
 
-import static io.borough.workflows.Blockage.CHANGED_CODE;
+import static io.borough.workflows.impl.Blockage.CHANGED_CODE;
 
 import io.borough.ServiceCall;
-import io.borough.workflows.StepRow.Kind;
+import io.borough.workflows.WorkflowFailure;
+import io.borough.workflows.impl.Arguments;
+import io.borough.workflows.impl.StepMatching.Match;
+import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.StepRow.Kind;
+import io.borough.workflows.impl.StoredUndo;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -37,7 +42,7 @@ final class StepMatcher {
   static final String ADVICE = ". " + CAUSES + ". This run continues only under code that has its stored steps, with"
       + " their arguments and order. If those cannot come again, cancel the run, which undoes its steps";
 
-  private final Run<?, ?> run;
+  private final InferredRun run;
   private final List<StepRow> stored;
   private final LoopItems items;
   private final boolean hasStopped;
@@ -47,13 +52,6 @@ final class StepMatcher {
   private final Map<StepRow, Change> changes = new HashMap<>(); // of those changed steps that have been compared
   private boolean hasOtherItems;
   private int count;
-
-  /** Has either the stored step, or why there is none. */
-  record Match(StepRow row, WorkflowFailure blockage) {
-    static Match none(StepRow concerned, String why) {
-      return new Match(null, CHANGED_CODE.at(concerned.name, why));
-    }
-  }
 
   /** The {@link Scalars} in which a step's arguments differ from the stored ones. */
   private record Change(Set<Integer> lost, Set<Integer> gained) {
@@ -95,11 +93,11 @@ final class StepMatcher {
     }
   }
 
-  StepMatcher(Run<?, ?> run, LoopItems items) {
+  StepMatcher(InferredRun run, LoopItems items) {
     this.run = run;
-    this.stored = run.stepsOfMethod();
+    this.stored = run.stored.stepsOfMethod();
     this.items = items;
-    this.hasStopped = run.hasStopped();
+    this.hasStopped = run.stored.hasStopped();
   }
 
   /** Returns the first stored step that the method has not met, or null. */
@@ -131,14 +129,14 @@ final class StepMatcher {
   boolean fitsWhatWasDone(StepRow row, ServiceCall<?> undo) {
     if (!hasChanged(row) && !isDoubtful(row)) {
       return true;
-    } else if (run.isUnsent(row) && hasHiddenChange(row)) {
+    } else if (run.stored.isUnsent(row) && hasHiddenChange(row)) {
       return false; // the replay that has begun the step still has the undo
     }
     Set<Integer> unknown = Scalars.in(undo.asCalled().normalizedArguments());
     unknown.removeAll(Scalars.parse(row.values));
     Stream.of(row.result, row.undo == null ? null : row.undo.arguments()).filter(Objects::nonNull)
         .forEach(json -> unknown.removeAll(Scalars.in(json)));
-    return unknown.isEmpty() || !isDoubtful(row) && (run.isUnsent(row) || unknown.stream().noneMatch(Scalars::isNumber))
+    return unknown.isEmpty() || !isDoubtful(row) && (run.stored.isUnsent(row) || unknown.stream().noneMatch(Scalars::isNumber))
         && Collections.disjoint(unknown, Scalars.in(changed.get(row).json()));
   }
 
@@ -148,7 +146,7 @@ final class StepMatcher {
       return false;
     }
     Set<Integer> former = Scalars.parse(row.values);
-    Set<Integer> present = changed.get(row).values();
+    Set<Integer> present = ArgumentValues.of(changed.get(row));
     return present.size() < former.size() || former.containsAll(present);
   }
 
@@ -170,16 +168,17 @@ final class StepMatcher {
           + wanted + (hasStopped ? ". The undos need code that has the stored steps" : ADVICE));
     }
     boolean isOutOfOrder = row != placed || met.length() > count;
-    if (row.digest != null && !row.digest.equals(wanted.digest)) {
+    if (!run.code.matchesByPosition() && row.digest != null && !row.digest.equals(wanted.digest)) {
       changed.put(row, arguments);
       if (hasOtherItems || isOutOfOrder || !keepsItem(row, arguments) && (hasOther(row, row::hasTargetOf)
-          || hasChangedPlaces(row) || hasTradedValue(row) || items.isOfAnotherItem(row, arguments.values()))) {
+          || hasChangedPlaces(row) || hasTradedValue(row)
+          || items.isOfAnotherItem(row, ArgumentValues.of(arguments)))) {
         doubtful.add(row);
       }
     } else if (isOutOfOrder && row.kind != Kind.SLEEP && !isKnownByArguments(row)) {
       doubtful.add(row);
     }
-    if (!hasStopped && (doubtful.contains(row) || run.declaration.blocksOnChanges && hasChanged(row))) {
+    if (!hasStopped && (doubtful.contains(row) || run.code.blocksOnChanges() && hasChanged(row))) {
       return Match.none(row, hasChanged(row) ? otherArguments(row) + ADVICE
           : "the method has its steps in another order, and " + row + " may belong to another round" + ADVICE);
     }
@@ -191,8 +190,8 @@ final class StepMatcher {
 
   /** Returns whether a changed step is still for its item of the input. Each replay asks this for each round. */
   private boolean keepsItem(StepRow row, Arguments now) {
-    if (!now.digest().equals(row.digestOfSameItem) && items.isKnownByItem(row, now.values())
-        && !items.isOfAnotherItem(row, now.values()) && !hasChangedPlaces(row) && !hasTradedValue(row)) {
+    if (!now.digest().equals(row.digestOfSameItem) && items.isKnownByItem(row, ArgumentValues.of(now))
+        && !items.isOfAnotherItem(row, ArgumentValues.of(now)) && !hasChangedPlaces(row) && !hasTradedValue(row)) {
       row.digestOfSameItem = now.digest();
     }
     return now.digest().equals(row.digestOfSameItem);
@@ -219,7 +218,7 @@ final class StepMatcher {
   private Change changeOf(StepRow step) {
     return changes.computeIfAbsent(step, row -> {
       Set<Integer> lost = Scalars.parse(row.values);
-      Set<Integer> gained = changed.get(row).values();
+      Set<Integer> gained = ArgumentValues.of(changed.get(row));
       lost.removeAll(gained);
       gained.removeAll(Scalars.parse(row.values));
       return new Change(lost, gained);
@@ -253,12 +252,13 @@ final class StepMatcher {
   private boolean hasLostValueTo(StepRow row, StepRow next) {
     Set<Integer> shared = Scalars.parse(row.values);
     shared.retainAll(Scalars.parse(next.values));
-    return !shared.isEmpty() && !changed.get(row).values().containsAll(shared);
+    return !shared.isEmpty() && !ArgumentValues.of(changed.get(row)).containsAll(shared);
   }
 
   /** Returns why the method must not read a result, or null: a list in it answers a list that had another order. */
   WorkflowFailure obstacleToResult(StepRow row) {
-    if (hasStopped || !hasChanged(row) || row.content == null || !row.content.equals(changed.get(row).content())) {
+    if (hasStopped || !hasChanged(row) || row.content == null
+        || !row.content.equals(ArgumentValues.content(changed.get(row)))) {
       return null;
     }
     String result = row.result.toString();
@@ -303,7 +303,9 @@ final class StepMatcher {
 
   /** A step that code of feature level 12 has written has no digest, and is known by its place. */
   private StepRow find(StepRow wanted, StepRow placed) {
-    if (!met.get(count) && placed.hasTargetOf(wanted) && Objects.equals(placed.digest, wanted.digest)) {
+    if (run.code.matchesByPosition()) {
+      return placed.hasTargetOf(wanted) ? placed : null;
+    } else if (!met.get(count) && placed.hasTargetOf(wanted) && Objects.equals(placed.digest, wanted.digest)) {
       return placed;
     }
     StepRow first = null;
@@ -320,10 +322,10 @@ final class StepMatcher {
     return first;
   }
 
-  /** Returns whether a step is one of several rounds, none of which has the same arguments. */
+  /** Returns whether a step is one of several rounds. Equal ones that have begun side by side are interchangeable. */
   private boolean isKnownByArguments(StepRow row) {
     return row.digest != null && hasOther(row, other -> true)
-        && !hasOther(row, other -> row.digest.equals(other.digest));
+        && !hasOther(row, other -> row.digest.equals(other.digest) && other.revision != row.revision);
   }
 
   private boolean hasOther(StepRow row, Predicate<StepRow> ofSameName) {

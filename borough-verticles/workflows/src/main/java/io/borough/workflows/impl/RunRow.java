@@ -1,71 +1,74 @@
-package io.borough.workflows;
+package io.borough.workflows.impl;
 
+import io.borough.workflows.WorkflowFailure;
+import io.borough.workflows.WorkflowState;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
 
 /** A run as the value {@code run} stores it. docs/reference/workflows.md has the format. One thread. */
-final class RunRow {
-  static final String VALUE = "run";
-  static final String KEY = ":" + VALUE;
+public final class RunRow {
+  public static final String VALUE = "run";
+  public static final String KEY = ":" + VALUE;
 
   /** From this feature level on, a new run's ids may follow its steps' {@link StepRow#cause causes}. */
-  static final int LEVEL_13 = 13;
+  public static final int LEVEL_13 = 13;
 
   private static final int FORMAT = 1; // of this value and of the steps
   private static final int OWN_DIGITS = 20; // of a round's id; all rounds of a run share the other twelve
 
-  final String id;
-  final int version;
-  final Instant started;
-  int level; // LEVEL_13, or 0 for a run that has started below it and keeps the ids of level 12
-  boolean idsByPosition; // whether a run of level 13 keeps those ids too
-  long number; // of events
-  WorkflowState state = WorkflowState.RUNNING;
-  Instant deadline; // null when there is none, or when it is void
-  Instant ended;
-  boolean cancelled;
-  WorkflowFailure failure; // from the moment at which the run stops
-  WorkflowFailure blockedBy;
-  WorkflowFailure refusedSettlement;
-  long round = 1; // rises with each continuation and restart
-  String firstInput; // the digest of the start's input, once a round has replaced that input; otherwise null
-  Parent parent; // null unless the run is a child
-  boolean reported; // whether a child has sent its outcome to its parent
-  boolean cancelsNextRound; // whether the parent has cancelled a child that has committed
+  public final String id;
+  public final int version;
+  public final Instant started;
+  public int level; // LEVEL_13, or 0 for a run that has started below it and keeps the ids of level 12
+  public boolean idsByPosition; // whether a run of level 13 keeps those ids too
+  public boolean named; // whether its steps are known by their names; a run keeps the rules with which it has begun
+  public long number; // of events
+  public WorkflowState state = WorkflowState.RUNNING;
+  public Instant deadline; // null when there is none, or when it is void
+  public Instant ended;
+  public boolean cancelled;
+  public WorkflowFailure failure; // from the moment at which the run stops
+  public WorkflowFailure blockedBy;
+  public WorkflowFailure refusedSettlement;
+  public long round = 1; // rises with each continuation and restart
+  public String firstInput; // the digest of the start's input, once a round has replaced that input; otherwise null
+  public Parent parent; // null unless the run is a child
+  public boolean reported; // whether a child has sent its outcome to its parent
+  public boolean cancelsNextRound; // whether the parent has cancelled a child that has committed
 
   /** The step of another run that awaits this one. */
-  record Parent(String partition, int step, long revision) {}
+  public record Parent(String partition, int step, long revision) {}
 
-  RunRow(String id, int version, Instant started) {
+  public RunRow(String id, int version, Instant started) {
     this.id = id;
     this.version = version;
     this.started = started;
   }
 
   /** Returns whether the ids of the run's work follow the names of its steps, and not their causes. */
-  boolean hasIdsOfLevel12() {
+  public boolean hasIdsOfLevel12() {
     return level < LEVEL_13 || idsByPosition;
   }
 
   /** Returns an id that a restored cluster repeats. Its first digits are new, since applications may shorten it. */
-  String idOfNextRound() {
+  public String idOfNextRound() {
     return Arguments.digestOf("round after " + id).substring(0, OWN_DIGITS) + id.substring(OWN_DIGITS);
   }
 
-  static boolean areRoundsOfOneRun(String id, String other) {
+  public static boolean areRoundsOfOneRun(String id, String other) {
     return id.equals(other) || id.length() > OWN_DIGITS && other.endsWith(id.substring(OWN_DIGITS));
   }
 
   /** Encodes the run, with the names of its open steps for those who read this value alone. */
-  Buffer toBuffer(List<String> open) {
+  public Buffer toBuffer(List<String> open) {
     RecordJson json = new RecordJson(null).with("format", FORMAT).with("id", id).with("version", version)
         .with("state", state).with("number", number).with("started", started).with("deadline", deadline)
         .with("ended", ended).with("open", open).with("cancelled", cancelled).with("failure", failure)
         .with("blockedBy", blockedBy).with("refusedSettlement", refusedSettlement).with("level", level)
         .with("round", round > 1 && level >= LEVEL_13 ? round : null).with("firstInput", firstInput)
-        .with("idsByPosition", idsByPosition);
+        .with("idsByPosition", idsByPosition).with("named", named);
     if (parent != null) {
       json.with("parent", parent.partition()).with("parentStep", parent.step())
           .with("parentRevision", parent.revision()).with("reported", reported)
@@ -74,7 +77,7 @@ final class RunRow {
     return json.toBuffer();
   }
 
-  static RunRow read(Buffer stored) {
+  public static RunRow read(Buffer stored) {
     RecordJson json = RecordJson.read(stored);
     JsonObject fields = json.fields();
     if (!Integer.valueOf(FORMAT).equals(fields.getValue("format"))) {
@@ -84,6 +87,7 @@ final class RunRow {
     RunRow row = new RunRow(json.required("id"), fields.getInteger("version"), json.time("started"));
     row.level = fields.getInteger("level", 0);
     row.idsByPosition = fields.getBoolean("idsByPosition", false);
+    row.named = fields.getBoolean("named", false);
     row.number = fields.getLong("number");
     row.state = WorkflowState.valueOf(json.required("state"));
     row.deadline = json.time("deadline");

@@ -1,5 +1,6 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.inferred;
 
+import io.borough.workflows.impl.StepRow;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;

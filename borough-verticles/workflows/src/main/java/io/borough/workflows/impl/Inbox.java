@@ -1,4 +1,4 @@
-package io.borough.workflows;
+package io.borough.workflows.impl;
 
 import io.borough.error.HandlerException;
 import io.vertx.core.buffer.Buffer;
@@ -12,11 +12,11 @@ import java.util.TreeMap;
  * The signals of a run, numbered by name in the order of their arrival. A signal that a step has taken stays in its
  * table, where a migration finds it, and the step has its number. One thread.
  */
-final class Inbox {
-  static final String TABLES = "signal.";
-  static final String KEYS = ":" + TABLES;
+public final class Inbox {
+  public static final String TABLES = "signal.";
+  public static final String KEYS = ":" + TABLES;
 
-  static final int MAX_WAITING = 1_000;
+  public static final int MAX_WAITING = 1_000;
   private static final int MAX_WAITING_BYTES = 1 << 20;
   private static final int MAX_SIGNAL_BYTES = 64 << 10;
   private static final int SIGNAL_BYTES = 150; // of the heap, besides the value
@@ -26,7 +26,14 @@ final class Inbox {
   /** The signals of one name. */
   private static final class Queue {
     private final NavigableMap<Integer, Buffer> values = new TreeMap<>();
-    private int taken; // the number of the last one that a step has
+    private final NavigableMap<Integer, Buffer> waiting = new TreeMap<>(); // those that no step has
+    private int last; // the highest number so far
+
+    private void put(int number, Buffer value) {
+      values.put(number, value);
+      waiting.put(number, value);
+      last = Math.max(last, number);
+    }
   }
 
   private Queue queueOf(String name) {
@@ -34,22 +41,22 @@ final class Inbox {
   }
 
   /** Adds a stored entry, if it is a signal. */
-  void load(String key, Buffer value) {
+  public void load(String key, Buffer value) {
     int slash = key.indexOf('/');
     if (key.startsWith(KEYS) && slash > 0) {
-      queueOf(key.substring(KEYS.length(), slash)).values.put(Integer.valueOf(key.substring(slash + 1)), value);
+      queueOf(key.substring(KEYS.length(), slash)).put(Integer.parseInt(key.substring(slash + 1)), value);
     }
   }
 
   /** Adds a signal and returns its number, or refuses it. */
-  int add(String name, Buffer value) {
+  public int add(String name, Buffer value) {
     if (value.length() > MAX_SIGNAL_BYTES) {
-      throw Run.tooLarge("a signal", value, MAX_SIGNAL_BYTES);
+      throw tooLarge("a signal", value, MAX_SIGNAL_BYTES);
     }
     int count = 1;
     long bytes = value.length();
     for (Queue each : queues.values()) {
-      for (Buffer waiting : each.values.tailMap(each.taken, false).values()) {
+      for (Buffer waiting : each.waiting.values()) {
         count++;
         bytes += waiting.length();
       }
@@ -59,42 +66,60 @@ final class Inbox {
           "at most " + MAX_WAITING + " signals with " + MAX_WAITING_BYTES + " bytes wait for their steps");
     }
     Queue queue = queueOf(name);
-    int number = Math.max(queue.taken, queue.values.isEmpty() ? 0 : queue.values.lastKey()) + 1;
-    queue.values.put(number, value);
-    return number;
+    queue.put(queue.last + 1, value);
+    return queue.last;
+  }
+
+  /** Returns the refusal of a signal or of an input. */
+  public static HandlerException tooLarge(String what, Buffer json, int bound) {
+    return new HandlerException(413, "INPUT_TOO_LARGE", what + " has at most " + bound + " bytes, and not "
+        + json.length());
   }
 
   /** Estimates the memory of the signals that no step has taken. */
-  long waitingBytes() {
-    return queues.values().stream().flatMap(each -> each.values.tailMap(each.taken, false).values().stream())
+  public long waitingBytes() {
+    return queues.values().stream().flatMap(each -> each.waiting.values().stream())
         .mapToLong(waiting -> SIGNAL_BYTES + waiting.length()).sum();
   }
 
   /** Returns the entries of the signals that no step has taken, numbered from 1 for a new round. */
-  SortedMap<String, Buffer> waitingEntries() {
+  public SortedMap<String, Buffer> waitingEntries() {
     SortedMap<String, Buffer> entries = new TreeMap<>();
-    queues.forEach((name, queue) -> queue.values.tailMap(queue.taken, false)
-        .forEach((number, value) -> entries.put(KEYS + name + "/" + StepRow.keyOf(number - queue.taken), value)));
+    queues.forEach((name, queue) -> {
+      int number = 0;
+      for (Buffer value : queue.waiting.values()) {
+        entries.put(KEYS + name + "/" + StepRow.keyOf(++number), value);
+      }
+    });
     return entries;
   }
 
   /** Returns the number of the oldest signal that waits, or 0. */
-  int next(String name) {
-    Queue queue = queueOf(name);
-    Integer number = queue.values.higherKey(queue.taken);
+  public int next(String name) {
+    Integer number = queueOf(name).waiting.higherKey(0);
     return number == null ? 0 : number;
   }
 
   /** Records that a step has its signal, which from then on counts as an outcome. */
-  void takenBy(StepRow step) {
+  public void takenBy(StepRow step) {
     Queue queue = queueOf(step.givenName());
-    queue.taken = Math.max(queue.taken, step.signal);
+    queue.waiting.remove(step.signal);
+    queue.last = Math.max(queue.last, step.signal);
     Buffer value = valueOf(step);
     step.outcomeBytes = value == null ? 0 : value.length();
   }
 
+  /** Takes a step's signal back, which then waits in its former place. */
+  public void takeBack(StepRow step) {
+    Buffer value = valueOf(step);
+    if (value != null) {
+      queueOf(step.givenName()).put(step.signal, value);
+    }
+    step.signal = 0;
+  }
+
   /** Returns the signal that a step has taken, or null when its row is gone. */
-  Buffer valueOf(StepRow step) {
+  public Buffer valueOf(StepRow step) {
     return queueOf(step.givenName()).values.get(step.signal);
   }
 }

@@ -1,7 +1,10 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.inferred;
 
 import io.borough.ServiceCall;
-import io.borough.workflows.Mentions.Origin;
+import io.borough.workflows.impl.Arguments;
+import io.borough.workflows.impl.DecodedResult;
+import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.inferred.Mentions.Origin;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
 import java.util.HashSet;
@@ -25,12 +28,12 @@ final class LoopItems {
   private static final Pattern SEPARATOR = Pattern.compile("[^\\p{L}\\p{N}](?=.)");
   private static final int MIN_TELLING_LENGTH = 3;
 
-  private final Run<?, ?> run;
+  private final InferredRun run;
   private final Set<StepRow> awaited = new LinkedHashSet<>();
   private final Map<StepRow, Mentions> mentionsOfOutcomes = new LinkedHashMap<>();
   private List<List<Set<Integer>>> collectionsOfInput; // null until it is needed
 
-  LoopItems(Run<?, ?> run) {
+  LoopItems(InferredRun run) {
     this.run = run;
   }
 
@@ -54,7 +57,7 @@ final class LoopItems {
    * @param rounds the earlier steps of the same name
    */
   String causeOf(StepRow step, ServiceCall<?> call, Arguments arguments, Set<Integer> values, List<StepRow> rounds) {
-    Set<String> names = hasItems() ? arguments.names(call) : Set.of();
+    Set<String> names = hasItems() ? ArgumentValues.names(arguments, call) : Set.of();
     if (rounds.stream().noneMatch(other -> other.cause == null || other.cause.equals(step.givenName()))
         && isNamedAfterItsItem(step, names, values)) {
       return step.givenName();
@@ -92,7 +95,7 @@ final class LoopItems {
   /** Returns false if the run's ids are by position, or if the method has got no collection. */
   private boolean hasItems() {
     return !run.row.hasIdsOfLevel12()
-        && !(mentionsOfOutcomes.isEmpty() && DecodedResult.isImmutableClass(run.declaration.input.type()));
+        && !(mentionsOfOutcomes.isEmpty() && DecodedResult.isImmutableClass(run.code.inputType()));
   }
 
   /**
@@ -160,7 +163,7 @@ final class LoopItems {
     identifying.removeAll(others);
     Set<String> keys = keysOfSignal(newest);
     keys.stream().map(Scalars::hashOf).sorted().forEach(identifying::add);
-    Set<String> texts = arguments.texts();
+    Set<String> texts = ArgumentValues.texts(arguments);
     texts.removeIf(text -> identifying.contains(Scalars.hashOf(text)));
     keys.stream().filter(key -> texts.stream().anyMatch(text -> hasWord(text, key))) // as in "account/" + key
         .map(key -> Scalars.hashOf("#" + key)).sorted().forEach(identifying::add);
@@ -182,10 +185,8 @@ final class LoopItems {
 
   /** The normalized form has each key of a map, and lacks the fields that are null or false. */
   private Set<String> normalizedKeys(String signal, Buffer json) {
-    Signal<?> declared =
-        run.declaration.signals.stream().filter(each -> each.name().equals(signal)).findFirst().orElseThrow();
     try {
-      ServiceCall<Void> call = Arguments.callWith(declared.codec.decode(json));
+      ServiceCall<Void> call = Arguments.callWith(run.code.signals().apply(signal).decode(json));
       Set<String> keys = Scalars.keysIn(call.normalizedArguments());
       keys.addAll(call.argumentMapKeys()); // with those of a JsonAnyGetter
       return keys;
@@ -209,7 +210,7 @@ final class LoopItems {
       return false;
     }
     return cause.equals(step.cause) // otherwise its mentions may be all that tells it from an earlier round
-        || run.stepsOfMethod().stream().limit(step.place).noneMatch(earlier -> isForItem(earlier, cause));
+        || run.stored.stepsOfMethod().stream().limit(step.place).noneMatch(earlier -> isForItem(earlier, cause));
   }
 
   private static boolean isForItem(StepRow step, String causeOfItem) {

@@ -1,4 +1,4 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.inferred;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;

@@ -1,5 +1,7 @@
-package io.borough.workflows;
+package io.borough.workflows.impl;
 
+import io.borough.ServiceCall;
+import io.borough.workflows.WorkflowFailure;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -10,63 +12,66 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** A step as the table {@code steps} stores it. docs/reference/workflows.md has the format. One thread. */
-final class StepRow {
-  static final String TABLE = "steps";
-  static final String KEYS = ":" + TABLE + "/";
+public final class StepRow {
+  public static final String TABLE = "steps";
+  public static final String KEYS = ":" + TABLE + "/";
 
   /** With the suffixes of a repetition and an undo, a name must fit the 64 bytes of a task's key and a timer's id. */
-  static final int MAX_NAME_BYTES = 48;
+  public static final int MAX_NAME_BYTES = 48;
 
   /** The reason of a step that is uncertain because its task or message is gone. */
-  static final String WORK_LOST = "WORK_LOST";
+  public static final String WORK_LOST = "WORK_LOST";
 
   private static final Pattern NAME = Pattern.compile("[^#\\p{Cc}\\p{Cs}]+");
 
-  enum Kind { TASK, CALL, SLEEP, SIGNAL, COMMIT, CHILD, FIRST }
+  public enum Kind { TASK, CALL, SLEEP, SIGNAL, COMMIT, CHILD, FIRST }
 
   /** Only a step with an effect can be uncertain, and only a termination cancels one. Only a task gives up. */
-  enum State { OPEN, SUCCEEDED, REFUSED, UNCERTAIN, CANCELLED, GAVE_UP }
+  public enum State { OPEN, SUCCEEDED, REFUSED, UNCERTAIN, CANCELLED, GAVE_UP }
 
-  final int number; // from 1, in the order of beginning
-  final String name; // unique in its run
-  final Kind kind;
-  final String method; // of a step with an effect
-  final String partition; // of a call or a child
+  public final int number; // from 1, in the order of beginning
+  public final String name; // unique in its run
+  public final Kind kind;
+  public final String partition; // of a call or a child
   private final String givenName;
-  String task; // the method under its interface's stored name; null for other steps, and where that is not known
-  String digest; // of the Arguments of a task or a call; null in an undo, and where code of level 12 has written
-  String values; // the Scalars of those arguments, or of a wait's length
-  String content; // of those arguments in any order, if they have a list
-  String order; // the InputOrder at the step's beginning, if the input has one of those values
-  String cause; // the step's item, signal or digest, from which ids by arguments follow; null when that is its name
-  StoredUndo undo; // null until its arguments are known
-  Instant began;
-  long revision; // of the turn that began the step, which tells its callbacks from those before a drop or a rewind
-  Instant until; // of a sleep, a timeout, or a task that may give up
-  boolean undoable;
-  int undoes; // the number of the step that this one undoes, or 0
-  boolean detached; // of an undo whose step has given up: only the run's end waits for it
-  boolean undoSkipped; // the step has given up, and its undo needs the result
-  List<Integer> rivals = List.of(); // the numbers of the steps whose first this open step awaits
-  int winner; // one of the rivals, or 0
-  String report; // what has arrived of a child's outcome that takes several messages, or null
-  State state = State.OPEN;
-  Instant ended;
-  Buffer result; // JSON, of a task or a call that has succeeded and is no undo
-  WorkflowFailure failure;
-  int signal; // the number of the signal that the step has taken, or 0
-  String taskId; // of a task that has been uncertain
-  boolean settled;
-  int place; // not stored; the index among the steps of the method, which are all but the undos
-  Duration limit; // not stored; after which a task that has not begun yet is to give up
-  boolean isUndoBegun; // not stored
-  boolean isResultChecked; // not stored
-  String digestOfSameItem; // of other arguments that are for the step's item of the input, or null; not stored
-  Arguments arguments; // not stored; spares later replays their encoding
-  int outcomeBytes; // not stored
-  final DecodedResult decoded = new DecodedResult(); // not stored
+  public String method; // of a step with an effect
+  public String task; // the method under its interface's stored name; null for other steps, and where that is not known
+  public String digest; // of the Arguments of a task or a call; null in an undo, and where code of level 12 has written
+  public String values; // the Scalars of those arguments, or of a wait's length
+  public String content; // of those arguments in any order, if they have a list
+  public String order; // the InputOrder at the step's beginning, if the input has one of those values
+  public String cause; // the step's item, signal or digest, from which ids by arguments follow; null when that is its name
+  public StoredUndo undo; // null until its arguments are known
+  public String undoService; // the class of the undo's interface, in a named run
+  public boolean undoNeedsResult; // in a named run
+  public Instant began;
+  public long revision; // of the turn that began the step, which tells its callbacks from those before a drop or a rewind
+  public Instant until; // of a sleep, a timeout, or a task that may give up
+  public boolean undoable;
+  public int undoes; // the number of the step that this one undoes, or 0
+  public boolean detached; // of an undo whose step has given up, or that cannot be made: only the run's end waits for it
+  public boolean undoSkipped; // the step has given up, and its undo needs the result
+  public List<Integer> rivals = List.of(); // the numbers of the steps whose first this open step awaits
+  public int winner; // one of the rivals, or 0
+  public String report; // what has arrived of a child's outcome that takes several messages, or null
+  public State state = State.OPEN;
+  public Instant ended;
+  public Buffer result; // JSON, of a task or a call that has succeeded and is no undo
+  public WorkflowFailure failure;
+  public int signal; // the number of the signal that the step has taken, or 0
+  public String taskId; // of a task that has been uncertain
+  public boolean settled;
+  public Class<?> service; // not stored; the interface of a step with an effect, once it is known
+  public int place; // not stored; the index among the steps of the method, which are all but the undos
+  public Duration limit; // not stored; after which a task that has not begun yet is to give up
+  public boolean isUndoBegun; // not stored
+  public boolean isResultChecked; // not stored
+  public String digestOfSameItem; // of other arguments that are for the step's item of the input, or null; not stored
+  public Arguments arguments; // not stored; spares later replays their encoding
+  public int outcomeBytes; // not stored
+  public final DecodedResult decoded = new DecodedResult(); // not stored
 
-  StepRow(int number, String name, Kind kind, String method, String partition) {
+  public StepRow(int number, String name, Kind kind, String method, String partition) {
     this.number = number;
     this.name = name;
     this.kind = kind;
@@ -76,37 +81,52 @@ final class StepRow {
     this.givenName = suffix < 0 ? name : name.substring(0, suffix);
   }
 
-  static boolean isValidName(String name) {
+  public static boolean isValidName(String name) {
     return name != null && NAME.matcher(name).matches() && Buffer.buffer(name).length() <= MAX_NAME_BYTES;
   }
 
+  /** Returns the {@link #method} of a step. A task has no partition, so its interface tells who receives it. */
+  public static String methodOf(Kind kind, Class<?> service, ServiceCall<?> call) {
+    return kind == Kind.TASK ? service.getSimpleName() + "." + call.method() : call.method();
+  }
+
+  /** Returns the row of this step's undo. Without a call, it has this step's method. */
+  public StepRow newUndo(int undoNumber, ServiceCall<?> call) {
+    StepRow undoRow = new StepRow(undoNumber, name + "#undo", kind == Kind.CHILD ? Kind.CALL : kind,
+        call == null ? method : methodOf(kind, service, call), partition);
+    undoRow.undoes = number;
+    undoRow.detached = state == State.GAVE_UP;
+    undoRow.cause = cause == null ? null : cause + "#undo";
+    return undoRow;
+  }
+
   /** Returns the key of a step's or a signal's row, which is readable and sorts by the number. */
-  static String keyOf(int number) {
+  public static String keyOf(int number) {
     String digits = Integer.toString(number);
     return "0".repeat(4 - digits.length()) + digits;
   }
 
   /** Returns the name that the method has given, which for a wait is its signal's. */
-  String givenName() {
+  public String givenName() {
     return givenName;
   }
 
-  boolean hasNameOf(StepRow other) {
+  public boolean hasNameOf(StepRow other) {
     return givenName.equals(other.givenName);
   }
 
   /** Returns whether another step has the same kind, method and receiver. A task may keep either of its names. */
-  boolean hasTargetOf(StepRow other) {
+  public boolean hasTargetOf(StepRow other) {
     return Objects.equals(partition, other.partition) && hasMethodOf(other);
   }
 
-  boolean hasMethodOf(StepRow other) {
+  public boolean hasMethodOf(StepRow other) {
     return kind == other.kind
         && (Objects.equals(method, other.method) || Objects.equals(storedMethod(), other.storedMethod()));
   }
 
   /** Returns whether the step calls a method of this stored name, in whichever interface. */
-  boolean calls(String storedName) {
+  public boolean calls(String storedName) {
     return method.equals(storedName) || kind == Kind.TASK && method.endsWith("." + storedName);
   }
 
@@ -115,47 +135,51 @@ final class StepRow {
   }
 
   /** Returns whether the step takes the outcome of its work. Lost work may come back, as a dead letter does. */
-  boolean awaitsWork() {
+  public boolean awaitsWork() {
     return state == State.OPEN || state == State.UNCERTAIN && failure.reason().equals(WORK_LOST);
   }
 
   /** Returns whether the step is a task, a call or a child. */
-  boolean hasEffect() {
+  public boolean hasEffect() {
     return kind == Kind.TASK || kind == Kind.CALL || kind == Kind.CHILD;
   }
 
-  boolean needsDetachedUndo() {
+  public boolean lacksUndo() {
+    return state == State.SUCCEEDED && undoable && undo == null;
+  }
+
+  public boolean needsDetachedUndo() {
     return state == State.GAVE_UP && undoable && !isUndoBegun && !undoSkipped;
   }
 
-  boolean mayGiveUp() {
+  public boolean mayGiveUp() {
     return kind == Kind.TASK && until != null;
   }
 
   /** Returns whether code of feature level 12 would misread this new step. */
-  boolean needsLevel13() {
+  public boolean needsLevel13() {
     return kind == Kind.CHILD || kind == Kind.FIRST || limit != null;
   }
 
   /** Returns whether an await of the step throws its failure. */
-  boolean hasFailed() {
+  public boolean hasFailed() {
     return state == State.REFUSED || state == State.GAVE_UP;
   }
 
   /** Returns whether an await of the step returns or throws. */
-  boolean hasOutcome() {
+  public boolean hasOutcome() {
     return state == State.SUCCEEDED || hasFailed();
   }
 
-  boolean needsOperator() {
+  public boolean needsOperator() {
     return state == State.UNCERTAIN || state == State.REFUSED && undoes != 0;
   }
 
-  boolean needsOutcome() {
+  public boolean needsOutcome() {
     return state == State.OPEN || needsOperator();
   }
 
-  void end(State outcome, Instant at, Buffer json, WorkflowFailure why) {
+  public void end(State outcome, Instant at, Buffer json, WorkflowFailure why) {
     state = outcome;
     ended = at;
     result = json;
@@ -165,14 +189,15 @@ final class StepRow {
         : why != null ? new RecordJson(null).with("failure", why).toBuffer().length() : 0;
   }
 
-  Buffer toBuffer() {
+  public Buffer toBuffer() {
     RecordJson json = new RecordJson(result).with("name", name).with("kind", kind).with("method", method)
         .with("partition", partition).with("state", state).with("began", began).with("revision", revision)
         .with("until", until).with("ended", ended).with("undoable", undoable).with("undoes", undoes)
         .with("signal", signal).with("taskId", taskId).with("settled", settled).with("failure", failure)
         .with("digest", digest).with("values", values).with("order", order).with("cause", cause).with("task", task)
         .with("content", content).with("detached", detached).with("rivals", rivals.isEmpty() ? null : rivals)
-        .with("winner", winner).with("report", report).with("undoSkipped", undoSkipped);
+        .with("winner", winner).with("report", report).with("undoSkipped", undoSkipped)
+        .with("undoService", undoService).with("undoNeedsResult", undoNeedsResult);
     if (undo != null) {
       json.with("undoMethod", undo.method()).with("undoDigest", undo.digest())
           .with("undoArguments", Objects.toString(undo.arguments(), null));
@@ -180,7 +205,7 @@ final class StepRow {
     return json.toBuffer();
   }
 
-  static StepRow read(int number, Buffer stored) {
+  public static StepRow read(int number, Buffer stored) {
     RecordJson json = RecordJson.read(stored);
     JsonObject fields = json.fields();
     StepRow row = new StepRow(number, json.required("name"), Kind.valueOf(json.required("kind")),
@@ -196,6 +221,8 @@ final class StepRow {
       row.undo = new StoredUndo(json.required("undoMethod"), json.required("undoDigest"),
           arguments == null ? null : Buffer.buffer(arguments));
     }
+    row.undoService = fields.getString("undoService");
+    row.undoNeedsResult = fields.getBoolean("undoNeedsResult", false);
     row.began = json.time("began");
     row.revision = fields.getLong("revision");
     row.until = json.time("until");

@@ -1,10 +1,11 @@
-package io.borough.workflows;
+package io.borough.workflows.impl;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.borough.codec.Codec;
+import io.borough.workflows.WorkflowFailure;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -19,17 +20,17 @@ import java.util.Objects;
  * @param result the text of the field {@code result}, or null when it is absent. It is never decoded here, so a replay
  *     reads the same bytes before and after an eviction
  */
-record RecordJson(JsonObject fields, Buffer result) {
+public record RecordJson(JsonObject fields, Buffer result) {
   /** A result may be nested as deeply as Jackson allows, and here it lies one level deeper. */
   private static final JsonFactory PARSERS = JsonFactory.builder().streamReadConstraints(
       StreamReadConstraints.builder().maxNestingDepth(StreamReadConstraints.DEFAULT_MAX_DEPTH + 1).build()).build();
 
-  RecordJson(Buffer result) {
+  public RecordJson(Buffer result) {
     this(new JsonObject(), result);
   }
 
   /** Reads an object, or throws {@link IllegalArgumentException}. */
-  static RecordJson read(Buffer json) {
+  public static RecordJson read(Buffer json) {
     try (JsonParser parser = PARSERS.createParser(json.getBytes())) {
       parser.nextToken();
       while (parser.nextToken() == JsonToken.FIELD_NAME) {
@@ -49,14 +50,14 @@ record RecordJson(JsonObject fields, Buffer result) {
     return new RecordJson(Codec.json().decode(json), null);
   }
 
-  Buffer toBuffer() {
+  public Buffer toBuffer() {
     Buffer json = fields.toBuffer();
     return result == null ? json
         : json.getBuffer(0, json.length() - 1).appendString(",\"result\":").appendBuffer(result).appendString("}");
   }
 
   /** Adds a number, a flag, a text, a time, a constant or a failure, unless it is null, 0 or false. */
-  <T> RecordJson with(String name, T value) {
+  public <T> RecordJson with(String name, T value) {
     if (value instanceof WorkflowFailure failure) {
       fields.put(name, new RecordJson(null).with("step", failure.step()).with("status", failure.status())
           .with("reason", failure.reason()).with("message", failure.message()).with("body", failure.body()).fields);
@@ -68,16 +69,16 @@ record RecordJson(JsonObject fields, Buffer result) {
     return this;
   }
 
-  String required(String name) {
+  public String required(String name) {
     return Objects.requireNonNull(fields.getString(name), () -> "the field " + name + " is missing");
   }
 
-  Instant time(String name) {
+  public Instant time(String name) {
     String text = fields.getString(name);
     return text == null ? null : Instant.parse(text);
   }
 
-  WorkflowFailure failure(String name) {
+  public WorkflowFailure failure(String name) {
     JsonObject json = fields.getJsonObject(name);
     return json == null ? null : new WorkflowFailure(json.getString("step"), json.getInteger("status", 0),
         json.getString("reason"), json.getString("message", ""), json.getJsonObject("body"));

@@ -1,4 +1,4 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.inferred;
 
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -109,7 +109,7 @@ final class Mentions {
       if (!all.contains(text) && !all.contains("\\")) {
         return false;
       }
-      keys = Scalars.keysOfItemsIn(json, Arguments.mapKeysOf(decoder));
+      keys = Scalars.keysOfItemsIn(json, ArgumentValues.mapKeysOf(decoder));
     }
     return keys.contains(text);
   }
@@ -133,7 +133,7 @@ final class Mentions {
   }
 
   private void readTypes() {
-    Set<String> mapKeys = Arguments.mapKeysOf(decoder);
+    Set<String> mapKeys = ArgumentValues.mapKeysOf(decoder);
     fields = Scalars.keysIn(json);
     fields.removeAll(mapKeys);
     fields.removeAll(Scalars.namesIn(json));

@@ -1,9 +1,10 @@
-package io.borough.workflows;
+package io.borough.workflows.impl;
 
 import io.borough.error.HandlerException;
+import io.borough.workflows.WorkflowFailure;
 
 /** The reasons for which a run is blocked. Their names are stored and shown. */
-enum Blockage {
+public enum Blockage {
   /** The code lacks the run's version. */
   UNKNOWN_VERSION,
   /** The method does not meet the stored steps. */
@@ -25,12 +26,12 @@ enum Blockage {
   CHANGED_RESULT;
 
   /** Returns whether a finding of a check lets its run go on. */
-  static boolean isWarning(WorkflowFailure finding) {
+  public static boolean isWarning(WorkflowFailure finding) {
     return finding.reason().equals(CHANGED_ARGUMENTS.name()) || finding.reason().equals(CHANGED_RESULT.name());
   }
 
   /** Describes a blockage. The step may be null, and a long message is cut as a refusal's is. */
-  WorkflowFailure at(String step, String message) {
-    return WorkflowFailure.of(step, new HandlerException(500, name(), message));
+  public WorkflowFailure at(String step, String message) {
+    return new WorkflowFailure(step, 500, name(), new HandlerException(500, name(), message).getMessage(), null);
   }
 }
