@@ -358,6 +358,7 @@ public final class ServiceCall<R> {
       return (R) recorded.returned(); // equals the value of its own that the function has returned
     }
     JsonText text = JsonText.of(json);
-    return (R) JsonValues.fromValue(text.size() == 0 && text.tree() == null ? null : text, result);
+    Object value = JsonValues.fromValue(text.size() == 0 && text.tree() == null ? null : text, result);
+    return (R) (value == null && recorded.takesNullAsFalse() ? Boolean.FALSE : value);
   }
 }

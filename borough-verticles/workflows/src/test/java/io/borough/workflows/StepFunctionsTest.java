@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.borough.impl.warning.ValueWarnings;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.Test;
 class StepFunctionsTest {
   interface Bank {
     String pay();
+
+    Boolean isOpen();
 
     boolean payBack(String receipt);
 
@@ -70,6 +74,21 @@ class StepFunctionsTest {
 
     assertEquals(WorkflowState.SUCCEEDED, memory.state());
     assertEquals(List.of("pay"), methods(memory));
+  }
+
+  @Test
+  void aStepThatComparesWithTrueGivesFalseForNull() {
+    List<Boolean> seen = new ArrayList<>();
+    for (String result : List.of("true", "false", "null")) {
+      RunInMemory memory = new RunInMemory((flow, input) -> {
+        seen.add(flow.callBlockingTask("open", Bank.class, bank -> Boolean.TRUE.equals(bank.isOpen())).await());
+        return "done";
+      });
+      assertEquals(List.of("isOpen"), methods(memory));
+      memory.succeedWithJson(memory.underWay.get(0), Buffer.buffer(result));
+      assertEquals(WorkflowState.SUCCEEDED, memory.state());
+    }
+    assertEquals(List.of(true, false, false), seen);
   }
 
   // The replay's own catch lies around the undo's function, and is read with it.

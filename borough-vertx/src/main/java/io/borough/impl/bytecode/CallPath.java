@@ -59,7 +59,7 @@ public record CallPath(Class<?> service, Method called, Role role, List<Frame> f
       }
       return judge(IntStream.range(0, frames.size()).mapToObj(this::link).toList());
     } catch (RuntimeException | LinkageError e) { // code that cannot be read may well be right
-      empty.addDoubt("cannot be checked: " + e, frames.get(0).toString());
+      empty.addDoubt(e.toString(), frames.get(0).toString());
       return empty;
     }
   }
@@ -154,7 +154,7 @@ public record CallPath(Class<?> service, Method called, Role role, List<Frame> f
       links.add(new Link(last.code, List.of(site)));
       return Stream.of(service.getMethods()).filter(method -> !method.isDefault() && site.member.names(method))
           .map(method -> new CallPath(service, method, role, frames, captured).follow(links, false))
-          .anyMatch(other -> other.isClean() && other.ignoresResult == verdict.ignoresResult);
+          .anyMatch(other -> other.isClean() && other.passed == verdict.passed);
     });
   }
 

@@ -3,7 +3,8 @@ package io.borough.impl.bytecode;
 import io.borough.error.BoroughException;
 import io.borough.error.RetryLater;
 import io.borough.impl.bytecode.Instruction.Kind;
-import java.util.List;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -12,12 +13,15 @@ import java.util.stream.Stream;
  * is certainly there for the call, and changes what follows. It may instead serve the arguments, the compiler or a log.
  */
 final class CatchBlock {
+  private static final int MAX_DEPTH = 4;
+
   private final CallPath path;
   private final MethodCode code;
   private final MethodCode.Catch block;
   private final Instruction site;
   private final Instruction first; // stores the exception
   private final Set<Instruction> body; // with the code that follows the block
+  private final Set<MemberRef> searched = new HashSet<>();
 
   CatchBlock(CallPath path, MethodCode code, MethodCode.Catch block, Instruction site) {
     this.path = path;
@@ -29,41 +33,53 @@ final class CatchBlock {
   }
 
   void judge(Verdict verdict) {
-    String place = code.placeOf(first);
-    if (block.type() == null || closesResource()) {
-      if (body.stream().anyMatch(each -> code.calls(each, path.service()))) {
-        verdict.addFault("makes another call if the call fails", place);
-      }
-      return;
-    }
-    Class<?> caught = code.resolve(block.type());
-    String what = "catches " + caught.getSimpleName() + " around the call";
-    boolean checked = !RuntimeException.class.isAssignableFrom(caught) && !Error.class.isAssignableFrom(caught);
-    boolean declared = Stream.of(path.called().getExceptionTypes()).anyMatch(each -> overlap(each, caught));
-    if (!declared && !overlap(caught, BoroughException.class) && coversOtherCode()) {
-      if (!checked) {
-        verdict.addDoubt(what, place);
-      }
-      return;
-    }
-    List<Instruction> ends = body.stream().filter(each -> each.next.isEmpty()).toList();
-    boolean ofBorough = BoroughException.class.isAssignableFrom(caught);
-    boolean demanded = checked && declared;
-    boolean acts = new Effects(path.service()).in(code, body);
-    boolean changesOutcome = path.role() == CallPath.Role.RETURNS && ends.stream().anyMatch(end ->
-        end.kind == Kind.RETURN ? ofBorough || !demanded && path.called().getReturnType() != void.class : refuses(end));
     boolean callsAgain = body.stream().anyMatch(each -> code.calls(each, path.service()));
-    if (ofBorough && acts || (changesOutcome || callsAgain) && (ofBorough || !coversOtherCode())) {
-      verdict.addFault(what, place);
-    } else if (acts || body.stream().anyMatch(each -> each.kind == Kind.INVOKE && each.member.logs())
-        || !ends.stream().allMatch(end -> rethrows(end) || end.kind == Kind.THROW && !refuses(end)
-            && (demanded || checked && Error.class.isAssignableFrom(thrownBy(end))))) {
-      verdict.addDoubt(what, place);
+    if (block.type() == null || closesResource()) {
+      if (callsAgain) {
+        verdict.addFault("makes another call if the call fails", code.placeOf(first));
+      }
+    } else if (isFault(code.resolve(block.type()), callsAgain)) {
+      verdict.addFault("catches " + code.resolve(block.type()).getSimpleName() + " around the call",
+          code.placeOf(first));
     }
   }
 
-  private static boolean overlap(Class<?> one, Class<?> other) {
-    return one.isAssignableFrom(other) || other.isAssignableFrom(one);
+  private boolean isFault(Class<?> caught, boolean callsAgain) {
+    boolean ofBorough = BoroughException.class.isAssignableFrom(caught);
+    if (!ofBorough && coversOtherCode()) {
+      return false;
+    } else if (callsAgain) {
+      return !ofBorough || covered().filter(each -> each.offset <= site.offset)
+          .noneMatch(each -> makes(caught, code, each, 0));
+    }
+    boolean demanded = !RuntimeException.class.isAssignableFrom(caught) && !Error.class.isAssignableFrom(caught)
+        && Stream.of(path.called().getExceptionTypes())
+            .anyMatch(each -> each.isAssignableFrom(caught) || caught.isAssignableFrom(each));
+    boolean replacesResult = ofBorough || !demanded && path.called().getReturnType() != void.class;
+    return ofBorough && new Effects(path.service()).in(code, body) || path.role() == CallPath.Role.RETURNS
+        && body.stream().anyMatch(each -> each.kind == Kind.RETURN ? replacesResult
+            : each.kind == Kind.THROW && refuses(each));
+  }
+
+  /** Returns whether an instruction yields such an exception, itself or in a method or lambda that it names. */
+  private boolean makes(Class<?> exception, MethodCode in, Instruction at, int depth) {
+    if (at.member == null) {
+      return false;
+    }
+    try {
+      Class<?> made = madeBy(in, at.member);
+      boolean lambda = at.opcode == Instruction.INVOKEDYNAMIC && made.isInterface();
+      MemberRef callee = lambda ? ClassFileReader.targetOfLambda(in.type(), at.constant) : at.member;
+      if (exception.isAssignableFrom(madeBy(in, callee))) {
+        return true;
+      }
+      MethodCode helper = (lambda || at.kind == Kind.INVOKE) && depth < MAX_DEPTH && searched.add(callee)
+          ? in.codeOf(callee) : null;
+      return helper != null
+          && helper.instructions().values().stream().anyMatch(each -> makes(exception, helper, each, depth + 1));
+    } catch (TypeNotPresentException | UncheckedIOException | LinkageError e) { // such as a library's optional part
+      return false;
+    }
   }
 
   /** Recognizes the block that the compiler writes for a {@code try} with resources. */
@@ -75,9 +91,13 @@ final class CatchBlock {
   /** Returns whether more than the recorded call may throw the exception. */
   private boolean coversOtherCode() {
     boolean ofJvm = block.type().matches("java\\.lang\\.(NullPointer|Arithmetic|ClassCast|\\w*OutOfBounds)Exception");
-    return ofJvm || !code.calls(site, path.service()) || code.instructions().values().stream()
-        .filter(each -> code.catchesAround(each).stream().anyMatch(row -> row.handler() == block.handler()))
+    return ofJvm || !code.calls(site, path.service()) || covered()
         .anyMatch(each -> each != site && each.kind == Kind.INVOKE && !each.member.converts() && !readsRecord(each));
+  }
+
+  private Stream<Instruction> covered() {
+    return code.instructions().values().stream()
+        .filter(each -> code.catchesAround(each).stream().anyMatch(row -> row.handler() == block.handler()));
   }
 
   private boolean readsRecord(Instruction call) {
@@ -86,19 +106,19 @@ final class CatchBlock {
         && Stream.of(owner.getRecordComponents()).anyMatch(each -> each.getName().equals(call.member.name()));
   }
 
-  private boolean rethrows(Instruction end) {
-    return end.kind == Kind.THROW && source(end).kind == Kind.LOAD && source(end).local == first.local;
-  }
-
   /** Returns whether a {@code throw} has an exception that means something to Borough. */
   private boolean refuses(Instruction end) {
-    return BoroughException.class.isAssignableFrom(thrownBy(end)) || thrownBy(end) == RetryLater.class;
+    MemberRef maker = source(end).member;
+    Class<?> thrown = maker == null ? Throwable.class : madeBy(code, maker);
+    return BoroughException.class.isAssignableFrom(thrown) || thrown == RetryLater.class;
   }
 
-  private Class<?> thrownBy(Instruction end) {
-    MemberRef maker = source(end).member;
-    return maker == null ? Throwable.class : code.resolve(maker.isConstructor() ? maker.owner()
-        : maker.result().substring(1, maker.result().length() - 1).replace('/', '.'));
+  /** Returns the class of what a member yields, or {@code Object} for a primitive, an array or nothing. */
+  private static Class<?> madeBy(MethodCode in, MemberRef maker) {
+    String result = maker.result();
+    return maker.isConstructor() ? in.resolve(maker.owner())
+        : result.startsWith("L") ? in.resolve(result.substring(1, result.length() - 1).replace('/', '.'))
+        : Object.class;
   }
 
   /** Returns the instruction that gives a {@code throw} its exception. A probe of coverage has four instructions. */

@@ -3,6 +3,7 @@ package io.borough.impl.bytecode;
 import io.borough.impl.bytecode.CallPath.Link;
 import io.borough.impl.bytecode.CallPath.Role;
 import io.borough.impl.bytecode.Instruction.Kind;
+import io.borough.impl.bytecode.Verdict.Passed;
 import io.vertx.core.Future;
 import java.lang.invoke.MethodType;
 import java.util.ArrayDeque;
@@ -26,16 +27,22 @@ final class ResultFlow {
   enum Value {
     /** The placeholder, perhaps boxed or cast. */
     RESULT,
+    /** What {@code Boolean.TRUE.equals} makes of the placeholder: the same, but false in the place of null. */
+    RESULT_OR_FALSE,
     /** Something that depends on the placeholder. */
     DERIVED,
     /** An object or array that is still being filled. */
     FRESH,
-    /** A captured boolean, or the switch of assertions. */
+    /** A captured boolean, {@code Boolean.TRUE}, or the switch of assertions. */
     TRUE, FALSE,
     OTHER;
 
     boolean depends() {
-      return this == RESULT || this == DERIVED;
+      return this == RESULT || isComputed();
+    }
+
+    boolean isComputed() {
+      return this == RESULT_OR_FALSE || this == DERIVED;
     }
   }
 
@@ -61,6 +68,7 @@ final class ResultFlow {
   private final CallPath path;
   private final Verdict verdict = new Verdict();
   private final Set<Value> passedOn = EnumSet.noneOf(Value.class); // where the placeholder belongs
+  private boolean lostTrack; // code that is not followed may have handed the placeholder on
   private int steps;
   private int helperDepth;
 
@@ -82,12 +90,14 @@ final class ResultFlow {
     }
     String place = function.placeOf(function.instructions().get(0));
     boolean own = flow.passedOn.stream().anyMatch(each -> !each.depends());
-    if (flow.passedOn.contains(Value.DERIVED)) {
+    boolean compares = flow.passedOn.contains(Value.RESULT_OR_FALSE);
+    if (flow.passedOn.contains(Value.DERIVED) || compares && (flow.passedOn.size() > 1 || flow.lostTrack)) {
       flow.verdict.addFault("computes with the result", place);
-    } else if (own && flow.passedOn.contains(Value.RESULT)) {
-      flow.verdict.addDoubt("may replace the result", place);
+    } else if (flow.passedOn.contains(Value.RESULT) ? own : flow.lostTrack && path.role() != Role.DISCARDS) {
+      flow.verdict.addDoubt("it may replace the result", place);
     }
-    flow.verdict.ignoresResult = own && flow.verdict.isClean();
+    flow.verdict.passed = !flow.verdict.isClean() ? Passed.RESULT
+        : compares ? Passed.RESULT_OR_FALSE : own ? Passed.OWN_VALUE : Passed.RESULT;
     return flow.verdict;
   }
 
@@ -163,14 +173,20 @@ final class ResultFlow {
         case BRANCH -> branch(popped);
         case INVOKE -> invoke(popped);
         case THROW -> requireIndependent(popped, "throws the result");
-        case RETURN -> returned.add(popped.isEmpty() ? Value.OTHER
-            : decision != null && popped.get(0) != Value.RESULT ? Value.DERIVED : escaped(popped.get(0)));
+        case RETURN -> {
+          if (called) { // otherwise the function has left this way by an exception
+            returned.add(popped.isEmpty() ? Value.OTHER
+                : decision != null && popped.get(0) != Value.RESULT ? Value.DERIVED : escaped(popped.get(0)));
+          }
+        }
       }
     }
 
     private Value constant() {
       if (at.member != null && at.member.name().equals("$assertionsDisabled")) {
         return code.type().getNestHost().desiredAssertionStatus() ? Value.FALSE : Value.TRUE;
+      } else if (at.member != null && at.member.toString().equals("java.lang.Boolean.TRUE")) {
+        return Value.TRUE;
       }
       return decision != null && decision.sameAsResult == at.opcode ? Value.RESULT : Value.OTHER;
     }
@@ -210,7 +226,6 @@ final class ResultFlow {
       if (testsFlag && (tested == Value.TRUE || tested == Value.FALSE)) {
         branchTo(at.next.get((tested == Value.TRUE) == (at.opcode == Instruction.IFNE) ? 0 : 1), stack);
       } else if (testsNull && tested == Value.RESULT && (isNeverNull() || onlyChecksBox())) {
-        noteNullCheck();
         branchTo(at.next.get(at.opcode == Instruction.IFNONNULL ? 0 : 1), stack);
       } else if (decision == null && depends(popped)) {
         boolean testsResult = testsFlag && tested == Value.RESULT && primitiveOfPlaceholder() == boolean.class;
@@ -242,12 +257,6 @@ final class ResultFlow {
               && (each.kind != Kind.INVOKE || each.member.owner().startsWith("java.lang.")));
     }
 
-    private void noteNullCheck() {
-      if (!isNeverNull()) {
-        verdict.addDoubt("checks the result for null", code.placeOf(at));
-      }
-    }
-
     private boolean isNeverNull() {
       return path.role() != Role.TAKES_OUTCOME && path.called().getReturnType().isPrimitive();
     }
@@ -266,27 +275,19 @@ final class ResultFlow {
       } else if (path.called() == null && code.calls(at, path.service())) { // the call that a callback has not reached
         requireUndecided();
       } else if (callee.logs() && !code.calls(at, path.service())) {
-        verdict.addDoubt("logs what depends on the result", code.placeOf(at));
+        lostTrack = true;
         push(Value.OTHER);
       } else if (callee.isConstructor()) {
-        noteConstructor();
         fill(popped);
       } else if (callee.checksNull() && popped.get(0) == Value.RESULT) {
-        noteNullCheck();
         push(popped.get(0));
+      } else if (callee.toString().equals("java.lang.Boolean.equals")
+          && popped.equals(List.of(Value.TRUE, Value.RESULT))) {
+        push(Value.RESULT_OR_FALSE);
       } else if (callee.computes()) {
         push(computed(popped));
       } else {
         invokeHelper(popped);
-      }
-    }
-
-    /** A constructor may check its arguments, as that of a record often does. */
-    private void noteConstructor() {
-      MethodCode constructor = code.codeOf(at.member);
-      if (constructor != null && constructor.instructions().values().stream().anyMatch(each ->
-          each.kind == Kind.THROW || each.kind == Kind.INVOKE && !each.member.computes())) {
-        verdict.addDoubt("passes the result to " + at.member, code.placeOf(at));
       }
     }
 
@@ -315,11 +316,10 @@ final class ResultFlow {
         slot -= MemberRef.slots(given.get(i));
         operands.set(callee.slotOf(--operand), escaped(popped.get(slot)));
       }
-      if (depends(popped.subList(0, slot)) || popped.contains(Value.DERIVED)) { // such as a lambda that has captured it
-        verdict.addDoubt("passes the result through " + at.member, code.placeOf(at));
-      }
+      // For example, a lambda has captured the placeholder.
+      lostTrack |= depends(popped.subList(0, slot)) || popped.stream().anyMatch(Value::isComputed);
       if (MethodCode.isOfJdk(callee.type())) {
-        operands.replaceAll(each -> each == Value.DERIVED ? Value.OTHER : each);
+        operands.replaceAll(each -> each.isComputed() ? Value.OTHER : each);
       }
       return new Invocation(callee, links.subList(1, links.size())).run(operands, decision != null);
     }
@@ -328,7 +328,7 @@ final class ResultFlow {
     private void pushFromLink(Value result) {
       if (result.depends() && at.pushes > 0 && MethodCode.isOfJdk(code.type())
           && !code.type().getPackageName().equals("java.util.function")) {
-        verdict.addDoubt("passes the result through " + code.method(), path.frames().get(0).toString());
+        lostTrack = true;
       } else {
         push(result);
       }
@@ -340,13 +340,12 @@ final class ResultFlow {
         if (code.discardsResult(at) || at.member.beginsWork() || code.calls(at, path.service())) {
           requireIndependent(popped, "passes the result to " + at.member);
         } else { // it may only compute, for example a line of the log
-          verdict.addDoubt("passes the result to " + at.member, code.placeOf(at));
+          lostTrack = true;
           push(Value.DERIVED);
         }
         return;
-      } else if (helper.canBeOverridden()) {
-        verdict.addDoubt("passes the result to " + at.member, code.placeOf(at));
       }
+      lostTrack |= helper.canBeOverridden();
       helperDepth++;
       new Invocation(helper, List.of()).run(popped, decision != null).forEach(this::push);
       helperDepth--;

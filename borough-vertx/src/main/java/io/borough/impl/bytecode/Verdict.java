@@ -2,9 +2,19 @@ package io.borough.impl.bytecode;
 
 /** What has been found in a function. It does not change once {@link CallPath} has returned it. */
 public final class Verdict {
+  /** What a function passes on where the placeholder belongs. */
+  public enum Passed {
+    /** The placeholder itself. */
+    RESULT,
+    /** What {@code Boolean.TRUE.equals} makes of the placeholder, so a null result stands for false. */
+    RESULT_OR_FALSE,
+    /** A value that does not depend on the placeholder. */
+    OWN_VALUE
+  }
+
   private String fault;
   private String doubt;
-  boolean ignoresResult;
+  Passed passed = Passed.RESULT;
   boolean holdsForClass;
 
   Verdict() {}
@@ -14,14 +24,14 @@ public final class Verdict {
     return fault;
   }
 
-  /** {@return what the function does that may not have its meaning, and where; or null} */
+  /** {@return why the function cannot be checked, and where; or null} */
   public String doubt() {
     return doubt;
   }
 
-  /** {@return whether the function passes on a value of its own in the place of the placeholder} */
-  public boolean ignoresResult() {
-    return ignoresResult;
+  /** {@return what the function passes on} */
+  public Passed passed() {
+    return passed;
   }
 
   /** {@return whether every call of every function of this class has this verdict} */
@@ -42,8 +52,8 @@ public final class Verdict {
   }
 
   void reduceFaultToDoubt() {
-    doubt = fault != null ? fault : doubt;
+    doubt = fault != null ? "its line has several calls, and with one it " + fault : doubt;
     fault = null;
-    ignoresResult = false;
+    passed = passed == Passed.OWN_VALUE ? Passed.RESULT : passed;
   }
 }

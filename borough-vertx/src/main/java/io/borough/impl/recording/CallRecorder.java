@@ -1,6 +1,7 @@
 package io.borough.impl.recording;
 
 import io.borough.Shared;
+import io.borough.impl.bytecode.Verdict.Passed;
 import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.service.ServiceProxies;
 import io.borough.impl.warning.ValueWarnings;
@@ -104,10 +105,6 @@ final class CallRecorder<S> {
       return thrown;
     }
     FunctionCheck.Finding found = FunctionCheck.ofCallback(function, service, thrown);
-    if (found == null) {
-      ValueWarnings.warn("A callback's function for " + service.getSimpleName() + " has thrown "
-          + thrown.getClass().getSimpleName() + ", perhaps because its outcome is a placeholder" + ADVICE);
-    }
     return found == null || found.fault() == null ? thrown
         : RecordedCall.refused("a callback's function " + found.fault() + ADVICE);
   }
@@ -123,11 +120,11 @@ final class CallRecorder<S> {
     FunctionCheck.Finding found = ResultCalls.returnsFuture(method) && use != Use.TAKES_OUTCOME ? null
         : FunctionCheck.ofCall(function, service, method, use == Use.RETURNS, use == Use.TAKES_OUTCOME);
     recorded = new RecordedCall(served, method, arguments == null ? new Object[0] : arguments, placeholder(method),
-        found != null && found.ignoresResult());
+        found == null ? Passed.RESULT : found.passed());
     if (found != null && found.fault() != null) {
       throw refuse(found.fault()); // before the function can store the placeholder, or act on it
     } else if (found != null && found.doubt() != null) {
-      warn(found.doubt());
+      warn("cannot be checked: " + found.doubt());
     }
     encoder.accept(recorded);
     return recorded.returned();

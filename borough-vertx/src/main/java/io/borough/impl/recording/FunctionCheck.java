@@ -6,6 +6,7 @@ import io.borough.impl.bytecode.CallPath.Frame;
 import io.borough.impl.bytecode.CallPath.Role;
 import io.borough.impl.bytecode.FutureHandler;
 import io.borough.impl.bytecode.Verdict;
+import io.borough.impl.bytecode.Verdict.Passed;
 import io.borough.impl.service.ServiceProxies;
 import io.vertx.core.Future;
 import java.lang.StackWalker.StackFrame;
@@ -45,7 +46,7 @@ final class FunctionCheck {
   };
 
   /** What a function does with its placeholder, as {@link Verdict} describes it. */
-  record Finding(String fault, String doubt, boolean ignoresResult) {}
+  record Finding(String fault, String doubt, Passed passed) {}
 
   private final Class<?> type;
   private final List<Field> captures; // null unless the class is that of a lambda
@@ -76,7 +77,7 @@ final class FunctionCheck {
     }
     List<Frame> frames = STACK.walk(FunctionCheck::framesOfFunction);
     Role role = takesOutcome ? Role.TAKES_OUTCOME : returns ? Role.RETURNS : Role.DISCARDS;
-    return frames == null ? new Finding(null, "makes the call on another thread", false)
+    return frames == null ? new Finding(null, "it makes the call on another thread", Passed.RESULT)
         : check.judge(new CallPath(service, called, role, frames, check.capturedBy(function)));
   }
 
@@ -125,7 +126,7 @@ final class FunctionCheck {
     Finding finding = known.get(path);
     if (finding == null) {
       Verdict verdict = path.judge();
-      finding = new Finding(verdict.fault(), verdict.doubt(), verdict.ignoresResult());
+      finding = new Finding(verdict.fault(), verdict.doubt(), verdict.passed());
       if (verdict.holdsForClass()) {
         ofAllPaths = finding;
       } else if (known.size() >= MAX_PATHS) {

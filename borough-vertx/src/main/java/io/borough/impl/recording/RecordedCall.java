@@ -12,6 +12,7 @@ import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.RejectedException;
+import io.borough.impl.bytecode.Verdict.Passed;
 import io.borough.impl.codec.MapKeys;
 import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.service.ServiceOperation;
@@ -36,17 +37,17 @@ public final class RecordedCall {
   private final Method called;
   private final Object[] arguments;
   private final Object returned;
-  private final boolean ignoresResult;
+  private final Passed passed;
   private Encoded<Payload> request; // null, as the next two, while it can still be made of the arguments
   private Encoded<Buffer> normalized;
   private Encoded<Set<String>> mapKeys;
 
-  RecordedCall(ServiceInterface service, Method called, Object[] arguments, Object returned, boolean ignoresResult) {
+  RecordedCall(ServiceInterface service, Method called, Object[] arguments, Object returned, Passed passed) {
     this.service = service;
     this.called = called;
     this.arguments = arguments;
     this.returned = returned;
-    this.ignoresResult = ignoresResult;
+    this.passed = passed;
   }
 
   /**
@@ -94,7 +95,7 @@ public final class RecordedCall {
       throw new IllegalArgumentException("no method has this name and number of parameters, and runs a turn");
     }
     Object[] arguments = operation.stored().read(body, operation.arguments());
-    return new RecordedCall(service, operation.method(), arguments, null, false);
+    return new RecordedCall(service, operation.method(), arguments, null, Passed.RESULT);
   }
 
   public ServiceInterface service() {
@@ -117,7 +118,12 @@ public final class RecordedCall {
 
   /** Returns whether the function passes on a value of its own where the placeholder belongs. */
   public boolean ignoresResult() {
-    return ignoresResult;
+    return passed == Passed.OWN_VALUE;
+  }
+
+  /** Returns whether the function passes on false in the place of a null result. */
+  public boolean takesNullAsFalse() {
+    return passed == Passed.RESULT_OR_FALSE;
   }
 
   public ActorCalls.ServedMethod method() {
@@ -131,7 +137,7 @@ public final class RecordedCall {
 
   /** Returns this call without what it has encoded. */
   public RecordedCall unencoded() {
-    return new RecordedCall(service, called, arguments, returned, ignoresResult);
+    return new RecordedCall(service, called, arguments, returned, passed);
   }
 
   void encodeRequest() {

@@ -68,9 +68,14 @@ public final class RecordedTask<R> implements StartedTask<R> {
     }
   }
 
-  /** Returns the type that a callback may take, or null if the call's function has returned a value of its own. */
+  /**
+   * Returns the type that a callback may take, or null if the call's function has returned a value of its own. A node
+   * passes the result on as it is, so only a {@code boolean} can take a null that stands for false.
+   */
   public static Type outcomeOf(RecordedCall recorded) {
-    return recorded.ignoresResult() ? null : boxed(recorded.method().result());
+    Type result = recorded.method().result();
+    return recorded.ignoresResult() ? null
+        : recorded.takesNullAsFalse() && result == Boolean.class ? boolean.class : boxed(result);
   }
 
   /** Records a call whose result a callback may take. */
@@ -109,7 +114,7 @@ public final class RecordedTask<R> implements StartedTask<R> {
           + CallRecorder.ADVICE);
     }
     @SuppressWarnings("unchecked") // the type is that of O
-    O standIn = (O) STAND_INS.get(outcome);
+    O standIn = (O) STAND_INS.get(boxed(outcome));
     String rule = "a callback's function runs before the task, and must only pass the " + outcome.getTypeName()
         + " on, as the first argument of a method that takes that type: ";
     RecordedCall recorded;
@@ -122,10 +127,14 @@ public final class RecordedTask<R> implements StartedTask<R> {
           + CallRecorder.ADVICE);
     }
     if (recorded.arguments().length == 0 || !Objects.equals(recorded.arguments()[0], standIn)
-        || !boxed(recorded.method().arguments().get(0)).equals(outcome)) {
+        || !takes(recorded.method().arguments().get(0), recorded.takesNullAsFalse() ? boolean.class : outcome)) {
       throw RecordedCall.refused(rule + recorded.name() + " does not get it so" + CallRecorder.ADVICE);
     }
     return callback(recorded, !recorded.ignoresResult());
+  }
+
+  private static boolean takes(Type parameter, Type outcome) {
+    return parameter.equals(outcome) || boxed(parameter).equals(outcome);
   }
 
   /** Returns what a function gets for the result of a method that returns no future. */

@@ -113,7 +113,8 @@ public final class ResultCalls {
             + " does, and must return its result as it is" + CallRecorder.ADVICE);
       }
       Future<?> result = recorded.send(sender, partition, options);
-      return recorded.ignoresResult() ? discarded(recorded, result).map(recording.returned) : (Future<R>) result;
+      return recorded.ignoresResult() ? discarded(recorded, result).map(recording.returned)
+          : (Future<R>) (recorded.takesNullAsFalse() ? result.map(Boolean.TRUE::equals) : result);
     } catch (RuntimeException e) { // also whatever the function throws
       return Future.failedFuture(e);
     }

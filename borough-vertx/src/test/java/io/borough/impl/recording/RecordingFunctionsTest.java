@@ -45,6 +45,8 @@ class RecordingFunctionsTest {
   interface Bank {
     boolean tryPay(long cents);
 
+    Boolean isOpen();
+
     long owed();
 
     int count();
@@ -305,6 +307,106 @@ class RecordingFunctionsTest {
     });
   }
 
+  private static long quantity(String text) {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      throw new HandlerException(400, "NO_NUMBER", "no number: " + text);
+    }
+  }
+
+  private static long present(String text) {
+    return Optional.ofNullable(text).map(Long::valueOf).orElseThrow(() -> DECLINED);
+  }
+
+  private static long notNegative(long cents) {
+    if (cents < 0) {
+      throw new IllegalArgumentException("the amount is " + cents);
+    }
+    return cents;
+  }
+
+  @Test
+  void aCatchMayChooseAnotherCallWhenAnArgumentThrows() {
+    for (String text : new String[] {"7", null, "7"}) {
+      List<BlockingCall<Bank, Boolean>> functions = List.of(bank -> {
+        try {
+          return bank.tryPay(quantity(text));
+        } catch (HandlerException e) {
+          return bank.tryPay(1);
+        }
+      }, bank -> {
+        try {
+          return bank.tryPay(present(text));
+        } catch (HandlerException e) {
+          return bank.tryPay(1);
+        }
+      });
+      for (BlockingCall<Bank, Boolean> function : functions) {
+        assertThat(step(function).arguments()).hasToString(text == null ? "[1]" : "[7]");
+        assertThat(step(function).readResult(Buffer.buffer("false"))).isFalse();
+      }
+    }
+  }
+
+  @Test
+  void aCatchWithAnotherCallIsRefusedWhenOnlyTheCallCanThrow() {
+    refusesStep(bank -> {
+      try {
+        return bank.tryPay(notNegative(Long.parseLong("7")));
+      } catch (HandlerException e) {
+        return bank.tryPay(1);
+      }
+    });
+    refusesMessage(bank -> {
+      try {
+        bank.pay(7);
+        stored = quantity("7");
+      } catch (HandlerException e) {
+        bank.pay(1);
+      }
+    });
+  }
+
+  @Test
+  void aComparisonWithTrueGivesTheResultAndFalseForNull() {
+    for (int i = 0; i < 2; i++) { // the second verdict is a remembered one
+      ServiceCall<Boolean> boxed = step(bank -> Boolean.TRUE.equals(bank.isOpen()));
+      assertThat(boxed.readResult(Buffer.buffer("true"))).isTrue();
+      assertThat(boxed.readResult(Buffer.buffer("false"))).isFalse();
+      assertThat(boxed.asCalled().readResult(Buffer.buffer("null"))).isFalse();
+      assertThat(step(bank -> Boolean.TRUE.equals(bank.tryPay(1))).readResult(Buffer.buffer("false"))).isFalse();
+    }
+    for (String mode : List.of("", "compare", "")) {
+      assertThat(step(bank -> {
+        if (mode.isEmpty()) {
+          return bank.isOpen();
+        }
+        return Boolean.TRUE.equals(bank.isOpen());
+      }).readResult(Buffer.buffer("null"))).isEqualTo(mode.isEmpty() ? null : false);
+    }
+  }
+
+  @Test
+  void logicAroundAComparisonWithTrueIsRefused() {
+    refusesStep(bank -> !Boolean.FALSE.equals(bank.isOpen()));
+    refusesStep(bank -> Boolean.TRUE.equals(bank.isOpen()) || stored > 0);
+    refusesStep(bank -> Boolean.TRUE.equals(bank.name()));
+    refusesStep(bank -> {
+      Boolean open = bank.isOpen();
+      return stored == 0 || Boolean.TRUE.equals(open);
+    });
+    refusesStep(bank -> {
+      Boolean open = bank.isOpen();
+      return stored == 0 ? open : (Boolean) Boolean.TRUE.equals(open);
+    });
+    refusesMessage(bank -> {
+      if (Boolean.TRUE.equals(bank.isOpen())) {
+        stored++;
+      }
+    });
+  }
+
   @Test
   void aTryThatDropsNothingIsAccepted() {
     message(bank -> {
@@ -389,7 +491,7 @@ class RecordingFunctionsTest {
   }
 
   @Test
-  void aCatchThatSwallowsOrCountsWarns() {
+  void aCatchThatMayServeOtherCodeIsAccepted() {
     message(bank -> {
       try {
         bank.pay(1);
@@ -397,7 +499,6 @@ class RecordingFunctionsTest {
         stored++;
       }
     });
-    takeWarning("catches Exception");
     step(bank -> {
       try {
         return bank.print();
@@ -405,7 +506,6 @@ class RecordingFunctionsTest {
         return null;
       }
     });
-    takeWarning("catches Exception");
   }
 
   @Test
@@ -427,13 +527,10 @@ class RecordingFunctionsTest {
   }
 
   @Test
-  void aCheckForNullOrInAConstructorWarns() {
+  void aCheckForNullOrInAConstructorIsAccepted() {
     step(bank -> Objects.requireNonNull(bank.limit()));
-    takeWarning("checks the result for null");
     assertThat(callback(Long.class, (bank, cents) -> bank.pay(Objects.requireNonNull(cents))).takesOutcome()).isTrue();
-    takeWarning("checks the result for null");
     message(bank -> new Positive(bank.owed()));
-    takeWarning("Positive.<init>");
   }
 
   @Test
@@ -529,7 +626,6 @@ class RecordingFunctionsTest {
     });
     assertThatThrownBy(() -> callback(String.class, (bank, text) -> bank.noted(text, checked(5000) > 0)))
         .isSameAs(DECLINED);
-    takeWarning("perhaps because its outcome is a placeholder");
     for (BiConsumer<Bank, Long> right : List.<BiConsumer<Bank, Long>>of(Bank::pay, (bank, n) -> bank.pay(same(n)))) {
       assertThat(callback(Long.class, right).takesOutcome()).isTrue();
       assertThat(callback(Long.class, (bank, cents) -> right.accept(bank, cents)).takesOutcome()).isTrue();
@@ -583,13 +679,10 @@ class RecordingFunctionsTest {
   }
 
   @Test
-  void whatMayBeRightOnlyWarns() {
+  void whatMayBeRightIsAccepted() {
     message(bank -> LOG.log(System.Logger.Level.TRACE, "owes {0}", bank.owed()));
-    takeWarning("logs what depends on the result");
     message(Bank::length);
     takeWarning("calls map on the future");
-    assertThat(step(bank -> Optional.of(1L).map(bank::tryPay).get()).readResult(Buffer.buffer("false"))).isFalse();
-    takeWarning("through java.util.Optional.map");
     message(bank -> {
       try {
         bank.pay(Long.parseLong("one"));
@@ -604,7 +697,23 @@ class RecordingFunctionsTest {
         bank.pay(0);
       }
     });
-    takeWarning("catches NumberFormatException");
+  }
+
+  private static long log(long cents) {
+    return cents;
+  }
+
+  @Test
+  void aFunctionThatMayReplaceTheResultWarnsAndGivesTheResult() {
+    assertThat(step(bank -> Optional.of(1L).map(bank::tryPay).get()).readResult(Buffer.buffer("false"))).isFalse();
+    takeWarning("cannot be checked: it may replace the result");
+    assertThat(step(bank -> log(bank.owed())).readResult(Buffer.buffer("5"))).isEqualTo(5);
+    takeWarning("cannot be checked: it may replace the result");
+    step(bank -> {
+      boolean paid = bank.tryPay(1);
+      return stored == 0 || paid;
+    });
+    takeWarning("cannot be checked: it may replace the result");
   }
 
   private void takeWarning(String text) {
