@@ -23,8 +23,8 @@ import java.util.function.Function;
  * {@code #} or a control character, is shown as its beginning and a hash.
  *
  * <p>A run is blocked if a step's call differs from the stored one, or if the method misses a stored step. So loop over
- * a list or a sorted collection: the order of {@link java.util.Map#copyOf} and {@link java.util.Set#of} changes with the
- * process. A run that has begun under the deprecated {@code WorkflowDeclaration.of} has other rules for names.
+ * a list or a sorted collection: the order of {@link java.util.Map#copyOf} and {@link java.util.Set#of} changes with
+ * the process. A run that has begun under the deprecated {@code WorkflowDeclaration.of} has other rules for names.
  *
  * <p>A run has at most 1,000 steps, 100 of them open, and 1 MiB of outcomes. The arguments of a step have at most 64
  * KiB, and those of steps that begin together 2 MiB. A step that passes a bound or breaks a rule does not begin, and
@@ -152,9 +152,9 @@ public sealed interface Flow permits Replay {
 
   /**
    * Awaits the first of several steps to end, by a success or a refusal. The run stores that winner as a step of its
-   * own. Open sleeps and waits for signals that lose are cancelled, and must not be used again. The signal of a loser
-   * that the method does not await is left to the next wait. Tasks, calls and
-   * children that lose go on, and their refusals do not fail the run. Needs feature level 13.
+   * own. Sleeps and waits for signals that lose must not be used again: open ones are cancelled, and a signal that a
+   * loser has taken is left to the next wait or round. Tasks, calls and children that lose go on, and their refusals do
+   * not fail the run. Needs feature level 13.
    *
    * @param name the name of this step
    * @param steps one or more of this run. If several have ended already, the earliest wins, or else the first listed

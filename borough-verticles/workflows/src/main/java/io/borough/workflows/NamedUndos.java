@@ -5,7 +5,6 @@ import io.borough.error.HandlerException;
 import io.borough.workflows.impl.StepRow;
 import io.borough.workflows.impl.StepRow.Kind;
 import io.borough.workflows.impl.StepRow.State;
-import io.borough.workflows.impl.StoredUndo;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,17 +36,17 @@ final class NamedUndos {
     if (step.service == null && step.undoService != null) {
       step.service = load(step.undoService, run.declaration.method.getClass().getClassLoader());
     }
-    ServiceCall<?> call = toCall(run, step, step.undo);
+    ServiceCall<?> call = storedCall(run, step);
     if (call != null) {
       return call;
     }
-    StoredUndo present = Replay.describing(run, List.of(step)).described().get(step);
-    call = toCall(run, step, step.undo); // the replay may have found the interface under another name
-    return call != null ? call : toCall(run, step, present);
+    ServiceCall<?> present = Replay.describing(run, List.of(step)).describedCall(step);
+    call = storedCall(run, step); // the replay may have found the interface under another name
+    return call != null ? call : present;
   }
 
-  private static ServiceCall<?> toCall(Run<?, ?> run, StepRow step, StoredUndo undo) {
-    return undo == null || step.service == null ? null : run.newMatching().callOf(undo, step.service);
+  private static ServiceCall<?> storedCall(Run<?, ?> run, StepRow step) {
+    return step.undo == null || step.service == null ? null : run.newMatching().callOf(step.undo, step.service);
   }
 
   private static Class<?> load(String name, ClassLoader loader) {

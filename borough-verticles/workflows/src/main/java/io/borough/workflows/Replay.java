@@ -84,6 +84,7 @@ final class Replay<I, R> implements Flow {
   private final Map<StepRow, Supplier<Optional<ServiceCall<?>>>> undosOfBegun = new HashMap<>();
   private final Set<StepRow> describing; // the steps whose undos this call is only made to describe
   private final Map<StepRow, StoredUndo> described = new LinkedHashMap<>();
+  private final Map<StepRow, ServiceCall<?>> describedCalls = new HashMap<>();
   private final Map<ServiceCall<?>, String> doubts = new LinkedHashMap<>();
   private final List<Begun> signalWaits = new ArrayList<>();
   private final StepMatching matcher;
@@ -95,6 +96,7 @@ final class Replay<I, R> implements Flow {
   private StepRow describedUndo; // the step whose undo's function is running, or null
   private HandlerException lastRefusal; // that an await has thrown
   private StepRow lastRefused;
+  private StepRow awaitedLast;
 
   private WorkflowFailure blockage;
   private WorkflowFailure warning;
@@ -167,6 +169,11 @@ final class Replay<I, R> implements Flow {
     return described;
   }
 
+  /** Returns the call of a {@link #described} undo, or null. */
+  ServiceCall<?> describedCall(StepRow step) {
+    return describedCalls.get(step);
+  }
+
   /** Returns why the code cannot continue the run, or null. Only in that case do the other results count. */
   WorkflowFailure blockage() {
     return blockage;
@@ -202,6 +209,11 @@ final class Replay<I, R> implements Flow {
     boolean leavesAll = run.row.named && nextInput != null;
     return signalWaits.stream().filter(wait -> !wait.isRead && (leavesAll || wait.isLeft)).map(wait -> wait.row)
         .toList();
+  }
+
+  /** Returns whether the method has stopped to await a step, by itself or in a race. */
+  boolean isWaitingFor(StepRow step) {
+    return awaitedLast != null && (awaitedLast == step || awaitedLast.rivals.contains(step.number));
   }
 
   /** Returns the undo that {@link #withNextUndo} has found, or null when nothing is left to undo. */
@@ -579,6 +591,7 @@ final class Replay<I, R> implements Flow {
   private void reach(StepRow row) {
     requireRunning();
     awaits++;
+    awaitedLast = row;
     if (!row.hasOutcome()) {
       requireNotLost(row);
       throw suspend();
@@ -773,7 +786,10 @@ final class Replay<I, R> implements Flow {
         undo = newStep(row.newUndo(run.steps.size() + 1, chosen), chosen);
       } else if (describing.contains(row)) {
         tryUndo(function).filter(present -> row.undo != null || matcher.fitsWhatWasDone(row, present))
-            .ifPresent(present -> described.put(row, StoredUndo.of(present)));
+            .ifPresent(present -> {
+              described.put(row, StoredUndo.of(present));
+              describedCalls.put(row, present);
+            });
       } else if (hasArguments && row.digest != null) {
         undoable.add(row);
         if (isNew(row)) {

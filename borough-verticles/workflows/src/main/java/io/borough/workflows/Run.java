@@ -343,7 +343,7 @@ final class Run<I, R> implements ReplayedRun {
     StepRow race = open.stream().filter(step -> step.kind == Kind.FIRST).findFirst().orElse(null); // it is awaited
     List<StepRow> rivals = race == null ? List.of() : race.rivals.stream().map(this::step).toList();
     StepRow winner = rivals.stream().filter(StepRow::hasOutcome)
-        .reduce((earliest, next) -> next.ended.isBefore(earliest.ended) ? next : earliest).orElse(null);
+        .reduce((earliest, next) -> next.hasEndedBefore(earliest) ? next : earliest).orElse(null);
     if (winner != null) {
       race.winner = winner.number;
       race.rivals = List.of();
@@ -485,7 +485,9 @@ final class Run<I, R> implements ReplayedRun {
   /** An outcome is final, so one that the code cannot read would block the run for ever. */
   private void requireReadable(StepRow step, Buffer result) {
     ServiceCall<?> call = Replay.of(this).callOf(step);
-    if (call == null) {
+    if (call == null && row.named && hasStopped()) {
+      return; // its undos do not need the method
+    } else if (call == null) {
       throw Settlement.invalid("the result cannot be checked, because the method does not reach " + step);
     }
     try {
@@ -542,8 +544,8 @@ final class Run<I, R> implements ReplayedRun {
     if (hasCome(row.deadline, at.now())) { // its timer may be late, or wait behind an earlier one
       deadlinePassed(at.now());
     }
-    catchUp(at.now());
     passSignals(at.now()); // also in a blocked run, where the timeout would otherwise overtake them
+    catchUp(at.now());
     row.blockedBy = waitForOperator(false);
     if (row.named && (row.blockedBy != null || hasStopped()) && changes.rows.stream().anyMatch(StepRow::lacksUndo)) {
       keepUndos(Replay.of(this)); // later code may not reach the step any more
@@ -559,7 +561,7 @@ final class Run<I, R> implements ReplayedRun {
     }
     if (row.blockedBy == null && awaitsOnlyDetachedUndos()) {
       endDeadline(); // the method has ended, and a provider's outage must not undo what it has done instead
-      if (hasStopped()) {
+      if (hasStopped() && open.stream().allMatch(undo -> step(undo.undoes).state == State.GAVE_UP)) {
         reportToParent(); // whose undos must not wait for that provider either
       }
       row.blockedBy = waitForOperator(true);
@@ -637,12 +639,14 @@ final class Run<I, R> implements ReplayedRun {
 
   /**
    * Puts the signals that the method has not read back into the inbox. It may still await a wait that has one, so that
-   * happens only when another wait or the next round needs the signal.
+   * happens only when another wait or the next round needs the signal. A released program may begin that other wait and
+   * then await the first, so under the deprecated rules the method must be waiting for the other one.
    */
   private void returnUnreadSignals(Replay<I, R> replay, Instant now) {
     for (StepRow wait : replay.unreadWaits()) {
       boolean isNeeded = replay.nextInput() != null
-          || open.stream().anyMatch(other -> other.kind == Kind.SIGNAL && other.hasNameOf(wait));
+          || open.stream().anyMatch(other -> other.kind == Kind.SIGNAL && other.hasNameOf(wait)
+              && (row.named || replay.isWaitingFor(other)));
       if (isNeeded && (wait.signal != 0 || wait.state == State.OPEN)) {
         inbox.takeBack(wait);
         cancelStep(wait, now);
@@ -711,6 +715,9 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   private void undoNextStored(Moment at) {
+    if (lastUndone == Integer.MAX_VALUE) {
+      keepUndos(Replay.of(this)); // a release may have added an undo since the last event
+    }
     for (StepRow step : NamedUndos.pending(this)) {
       beginNamedUndo(step, at);
       if (row.blockedBy != null || !awaitsOnlyDetachedUndos()) {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.HandlerException;
 import io.borough.testing.UnitTest;
+import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -114,11 +115,14 @@ class NamedRunsTest {
   void anUndoWhoseResultCameUnderOtherCodeHoldsUpNoOtherAndBeginsAtARetry() {
     RunInMemory memory = new RunInMemory(payroll("ann", "bob"));
     succeed(memory, 1);
+    memory.run.row.parent = new RunRow.Parent("parent/1", 1, 1);
+    memory.entries.put(RunRow.KEY, memory.run.toBuffer());
     memory.load(named(BROKEN));
     succeed(memory, 1);
 
     memory.cancel();
     finishTasks(memory);
+    assertThat(memory.run.row.reported).as("its parent takes it for undone").isFalse();
     assertThat(calls(memory)).endsWith("pay[\"bob\",5]", "refund[\"pay-ann\"]");
     assertThat(memory.run.row.blockedBy).extracting(WorkflowFailure::reason, WorkflowFailure::step)
         .containsExactly("UNDO_REFUSED", "pay-bob#undo");
@@ -146,6 +150,38 @@ class NamedRunsTest {
 
     assertThat(memory.state()).isEqualTo(CANCELLED);
     assertThat(calls(memory)).containsExactly("pay[\"r1\",5]", "refund[\"r1\"]");
+  }
+
+  @Test
+  void anUncertainStepThatTheMethodNoLongerReachesIsSettledAndUndone() {
+    RunInMemory memory = new RunInMemory(named((flow, input) ->
+        flow.task("pay", Bank.class, bank -> bank.pay("ann", 5)).undo(bank -> bank.refund("ann")).await()));
+    memory.underWay.clear();
+    memory.load(named(BROKEN));
+    StepRow payment = memory.run.step(1);
+    memory.run.checkedUp(List.of(payment), payment.began);
+    memory.cancel();
+
+    memory.run.settle(Settlement.succeeded("receipt").toBuffer(payment), payment.began);
+    memory.retry();
+    finishTasks(memory);
+
+    assertThat(memory.state()).isEqualTo(CANCELLED);
+    assertThat(calls(memory)).endsWith("refund[\"ann\"]");
+  }
+
+  @Test
+  void anUndoThatAReleaseHasAddedRuns() {
+    RunInMemory memory = new RunInMemory(named((flow, input) -> {
+      flow.task("pay-ann", Bank.class, bank -> bank.pay("ann", 5)).await();
+      return flow.signal(NOTE).await();
+    }));
+    succeed(memory, 1);
+
+    memory.load(payroll("ann"));
+    memory.cancel();
+
+    assertThat(calls(memory)).endsWith("refund[\"pay-ann\"]");
   }
 
   @Test

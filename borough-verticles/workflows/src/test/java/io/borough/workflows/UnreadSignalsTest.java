@@ -67,7 +67,7 @@ class UnreadSignalsTest {
       finishWork(memory);
     }
 
-    assertThat(memory.written.result).isEqualTo("abc");
+    assertThat(memory.written.result).isEqualTo(named ? "abc" : "acb");
   }
 
   @ParameterizedTest
@@ -89,6 +89,43 @@ class UnreadSignalsTest {
 
     assertThat(memory.written.nextInput).isEqualTo("b");
     assertThat(carriedOver(memory)).isEmpty();
+  }
+
+  @Test
+  void underTheDeprecatedRulesALoserKeepsItsSignalBesideAWaitThatIsNotAwaitedYet() {
+    RunInMemory memory = start(false, (flow, input) -> {
+      Step<String> note = flow.signal(NOTE);
+      Step<String> other = flow.signal(OTHER);
+      work(flow, "before");
+      flow.first("next", note, other);
+      Step<String> further = flow.signal(OTHER);
+      work(flow, "after");
+      return other.await() + further.await();
+    });
+    memory.signal(NOTE, "a");
+    memory.signal(OTHER, "b");
+
+    finishWork(memory);
+    finishWork(memory);
+    memory.signal(OTHER, "c");
+
+    assertThat(memory.written.result).isEqualTo("bc");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void ofTwoOverdueSleepsTheShorterOneWins(boolean named) {
+    RunInMemory memory = start(named, (flow, input) -> {
+      Step<Void> late = flow.sleep("late", Duration.ofHours(2));
+      Step<Void> early = flow.sleep("early", Duration.ofHours(1));
+      work(flow, "work");
+      return flow.first("race", late, early) == early ? "early" : "late";
+    });
+    memory.pass(Duration.ofHours(3));
+
+    finishWork(memory);
+
+    assertThat(memory.written.result).isEqualTo("early");
   }
 
   @Test

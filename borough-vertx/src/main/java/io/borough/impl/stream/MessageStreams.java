@@ -225,8 +225,8 @@ public final class MessageStreams implements StreamTransport {
   }
 
   /**
-   * Returns the growth of a new stream's window. Only sockets gain by it: within a node nothing is in flight, and on the
-   * event bus's connection a large window would hold up the requests.
+   * Returns the growth of a new stream's window. Only sockets gain by it: within a node nothing is in flight, and on
+   * the event bus's connection a large window would hold up the requests.
    */
   WindowGrowth newGrowth(BusId peer, long nowNanos) {
     boolean onSockets = !messenger.carrier().sharesConnections() && !peer.equals(messenger.busId());

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * Knows a step by its name alone, so that steps may come in any order.
  *
- * <p>What a signal, a race or a commit means depends on the steps before it. So exactly the stored ones must precede it.
+ * <p>What a signal, a race or a commit means depends on the steps before it. So just the stored ones must precede it.
  */
 public final class NamedSteps implements StepMatching {
   private static final String ADVICE = ". Loop in a fixed order, take time and chance from flow.now() and flow.id(),"

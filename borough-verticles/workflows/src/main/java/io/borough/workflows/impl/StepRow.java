@@ -40,16 +40,16 @@ public final class StepRow {
   public String values; // the Scalars of those arguments, or of a wait's length
   public String content; // of those arguments in any order, if they have a list
   public String order; // the InputOrder at the step's beginning, if the input has one of those values
-  public String cause; // the step's item, signal or digest, from which ids by arguments follow; null when that is its name
+  public String cause; // the item, signal or digest from which ids by arguments follow; null for the step's name
   public StoredUndo undo; // null until its arguments are known
   public String undoService; // the class of the undo's interface, in a named run
   public boolean undoNeedsResult; // in a named run
   public Instant began;
-  public long revision; // of the turn that began the step, which tells its callbacks from those before a drop or a rewind
+  public long revision; // of the turn that began the step; tells its callbacks from those before a drop or a rewind
   public Instant until; // of a sleep, a timeout, or a task that may give up
   public boolean undoable;
   public int undoes; // the number of the step that this one undoes, or 0
-  public boolean detached; // of an undo whose step has given up, or that cannot be made: only the run's end waits for it
+  public boolean detached; // of an undo that cannot be made, or whose step has given up: only the run's end awaits it
   public boolean undoSkipped; // the step has given up, and its undo needs the result
   public List<Integer> rivals = List.of(); // the numbers of the steps whose first this open step awaits
   public int winner; // one of the rivals, or 0
@@ -142,6 +142,16 @@ public final class StepRow {
   /** Returns whether the step is a task, a call or a child. */
   public boolean hasEffect() {
     return kind == Kind.TASK || kind == Kind.CALL || kind == Kind.CHILD;
+  }
+
+  /** One turn may end several waits that are overdue. Their times then decide. */
+  public boolean hasEndedBefore(StepRow other) {
+    boolean bothOverdue = ended.equals(other.ended) && hasTimedOut() && other.hasTimedOut();
+    return bothOverdue ? until.isBefore(other.until) : ended.isBefore(other.ended);
+  }
+
+  private boolean hasTimedOut() {
+    return until != null && signal == 0 && !ended.isBefore(until);
   }
 
   public boolean lacksUndo() {

@@ -15,7 +15,7 @@ import java.util.concurrent.ForkJoinTask;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Knows a step by its place, its name and its arguments, and gives a new step the ids of its {@link LoopItems item}. */
+/** Knows a step by its place, name and arguments, and gives a new step the ids of its {@link LoopItems item}. */
 final class InferredSteps implements StepMatching {
   private static final String CHANGE_WARNING = "a workflow's step has begun with other arguments than the method has"
       + " for it now, and its run goes on with the stored outcome. " + StepMatcher.CAUSES

@@ -136,7 +136,8 @@ final class StepMatcher {
     unknown.removeAll(Scalars.parse(row.values));
     Stream.of(row.result, row.undo == null ? null : row.undo.arguments()).filter(Objects::nonNull)
         .forEach(json -> unknown.removeAll(Scalars.in(json)));
-    return unknown.isEmpty() || !isDoubtful(row) && (run.stored.isUnsent(row) || unknown.stream().noneMatch(Scalars::isNumber))
+    return unknown.isEmpty() || !isDoubtful(row)
+        && (run.stored.isUnsent(row) || unknown.stream().noneMatch(Scalars::isNumber))
         && Collections.disjoint(unknown, Scalars.in(changed.get(row).json()));
   }
 
