@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
 /** Runs the code of docs/guide/workflows.md and docs/guide/composing-workflows.md. */
 @NodeTest
 @BoroughTest(nodes = 1, strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class WorkflowRecipeTest {
   private static final Map<String, String> BOOKED = new ConcurrentHashMap<>(); // by the ids of the tasks
   private static final Signal<String> NOTICE = Signal.of("notice", String.class);
@@ -87,7 +86,7 @@ class WorkflowRecipeTest {
     static final Signal<Integer> GUESTS = Signal.of("guests", Integer.class);
 
     public PartyActor() {
-      super(WorkflowDeclaration.of(Plan.class, String.class, PartyActor::run).signals(GUESTS));
+      super(WorkflowDeclaration.named(Plan.class, String.class, PartyActor::run).signals(GUESTS));
     }
 
     static String run(Flow flow, Plan plan) {
@@ -132,7 +131,7 @@ class WorkflowRecipeTest {
   static Integer tour(Flow flow, Tour tour) {
     List<Step<String>> concerts = new ArrayList<>();
     for (String band : tour.bands()) {
-      concerts.add(flow.child("concert", Concert.class, "concert/" + flow.id() + "-" + concerts.size(), band));
+      concerts.add(flow.child("concert-" + band, Concert.class, "concert/" + flow.id() + "-" + band, band));
       if (concerts.size() % 50 == 0) {
         flow.awaitAll(concerts); // a run has at most 100 open steps
       }
@@ -172,7 +171,7 @@ class WorkflowRecipeTest {
 
   static final class ConcertActor extends WorkflowActor<String, String> implements Concert {
     ConcertActor() {
-      super(WorkflowDeclaration.of(String.class, String.class, WorkflowRecipeTest::entertain));
+      super(WorkflowDeclaration.named(String.class, String.class, WorkflowRecipeTest::entertain));
     }
   }
 
@@ -180,7 +179,7 @@ class WorkflowRecipeTest {
 
   static final class TouringActor extends WorkflowActor<Tour, Integer> implements Touring {
     TouringActor() {
-      super(WorkflowDeclaration.of(Tour.class, Integer.class, WorkflowRecipeTest::tour));
+      super(WorkflowDeclaration.named(Tour.class, Integer.class, WorkflowRecipeTest::tour));
     }
   }
 
@@ -188,7 +187,7 @@ class WorkflowRecipeTest {
 
   static final class OutingActor extends WorkflowActor<Plan, String> implements Outing {
     OutingActor() {
-      super(WorkflowDeclaration.of(Plan.class, String.class, WorkflowRecipeTest::outing));
+      super(WorkflowDeclaration.named(Plan.class, String.class, WorkflowRecipeTest::outing));
     }
   }
 
@@ -198,7 +197,7 @@ class WorkflowRecipeTest {
 
   static final class RentActor extends WorkflowActor<Integer, Integer> implements Rent {
     RentActor() {
-      super(WorkflowDeclaration.of(Integer.class, Integer.class, WorkflowRecipeTest::rent).signals(NOTICE));
+      super(WorkflowDeclaration.named(Integer.class, Integer.class, WorkflowRecipeTest::rent).signals(NOTICE));
     }
 
     @Override

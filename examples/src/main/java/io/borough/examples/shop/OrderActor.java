@@ -13,10 +13,9 @@ import java.util.List;
 
 /** An order in its partition. */
 // snippet: shop-order
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 public final class OrderActor extends WorkflowActor<Order.Purchase, Receipt> implements Order {
   static final WorkflowDeclaration<Purchase, Receipt> ORDER =
-      WorkflowDeclaration.of(Purchase.class, Receipt.class, OrderActor::run).deadline(Duration.ofMinutes(15))
+      WorkflowDeclaration.named(Purchase.class, Receipt.class, OrderActor::run).deadline(Duration.ofMinutes(15))
           .versions(1, 2);
 
   public OrderActor() {

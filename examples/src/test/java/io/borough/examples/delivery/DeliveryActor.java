@@ -13,11 +13,10 @@ import java.time.Duration;
 import java.util.List;
 
 /** Has a step of each kind, and can be deployed by {@code borough node}. */
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 public final class DeliveryActor extends WorkflowActor<Parcel, Receipt> implements Delivery {
   private static final Signal<String> SIGNATURE = Signal.of("signature", String.class);
   private static final WorkflowDeclaration<Parcel, Receipt> DELIVERY =
-      WorkflowDeclaration.of(Parcel.class, Receipt.class, DeliveryActor::run).signals(SIGNATURE);
+      WorkflowDeclaration.named(Parcel.class, Receipt.class, DeliveryActor::run).signals(SIGNATURE);
 
   /** Implements the tasks. */
   public record Van(Task task) implements Courier {

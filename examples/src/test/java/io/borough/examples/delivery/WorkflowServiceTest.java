@@ -68,7 +68,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A workflow as a service: from Java, through the gateway and through an application's route, on one traced node. */
 @NodeTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class WorkflowServiceTest {
   private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
   private static final String TOKEN = "the-token-of-the-deliveries";
@@ -87,7 +86,7 @@ class WorkflowServiceTest {
 
   static final class TextActor extends WorkflowActor<String, Void> implements Text {
     TextActor() {
-      super(WorkflowDeclaration.of(String.class, Void.class, (flow, text) -> null));
+      super(WorkflowDeclaration.named(String.class, Void.class, (flow, text) -> null));
     }
   }
 
@@ -95,7 +94,7 @@ class WorkflowServiceTest {
 
   static final class TwiceActor extends WorkflowActor<Long, Long> implements Twice {
     TwiceActor() {
-      super(WorkflowDeclaration.of(Long.class, Long.class, (flow, number) -> 2 * number));
+      super(WorkflowDeclaration.named(Long.class, Long.class, (flow, number) -> 2 * number));
     }
   }
 
@@ -103,7 +102,7 @@ class WorkflowServiceTest {
 
   static final class RoundActor extends WorkflowActor<List<Parcel>, List<String>> implements Round {
     RoundActor() {
-      super(WorkflowDeclaration.of(new TypeReference<>() {}, new TypeReference<>() {},
+      super(WorkflowDeclaration.named(new TypeReference<>() {}, new TypeReference<>() {},
           (flow, parcels) -> parcels.stream().map(Parcel::address).toList()));
     }
   }

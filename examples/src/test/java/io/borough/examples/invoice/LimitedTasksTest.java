@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The code of the guide to limited tasks, and how limits follow the test kit's clock. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class LimitedTasksTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Queue<Response> RESPONSES = new ConcurrentLinkedQueue<>(); // then the bank accepts
@@ -49,8 +48,9 @@ class LimitedTasksTest {
   private static final AtomicInteger REPORTS = new AtomicInteger();
   private static final AtomicBoolean POST_IS_BUSY = new AtomicBoolean();
   private static final AtomicBoolean ARCHIVE_IS_BUSY = new AtomicBoolean();
-  private static final WorkflowDeclaration<String, String> MAILING = WorkflowDeclaration.of(String.class, String.class,
-      (flow, address) -> address.isEmpty() ? flow.callBlockingTask("print", Printer.class, Printer::print).await()
+  private static final WorkflowDeclaration<String, String> MAILING = WorkflowDeclaration.named(String.class,
+      String.class, (flow, address) -> address.isEmpty()
+          ? flow.callBlockingTask("print", Printer.class, Printer::print).await()
           : flow.task("send", Post.class, post -> post.send(address)).await());
 
   private record Response(int statusCode, String... retryAfter) {

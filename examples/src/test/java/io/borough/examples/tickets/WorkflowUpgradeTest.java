@@ -38,15 +38,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the change of a workflow that the guide shows, and the checks that find mistakes before a roll. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class WorkflowUpgradeTest {
   private static final Set<String> SENT = ConcurrentHashMap.newKeySet();
   private static final WorkflowDeclaration<String, Void> FIRST =
-      WorkflowDeclaration.of(String.class, Void.class, WorkflowUpgradeTest::first);
+      WorkflowDeclaration.named(String.class, Void.class, WorkflowUpgradeTest::first);
 
   // snippet: evolve-workflow
   static final WorkflowDeclaration<String, Void> DELIVERY =
-      WorkflowDeclaration.of(String.class, Void.class, WorkflowUpgradeTest::deliver).versions(1, 2);
+      WorkflowDeclaration.named(String.class, Void.class, WorkflowUpgradeTest::deliver).versions(1, 2);
 
   static Void deliver(Flow flow, String buyer) {
     if (flow.version() >= 2) {
@@ -102,7 +101,7 @@ class WorkflowUpgradeTest {
     node.tasks(Mail.class, task -> (to, text) -> text.equals("slow") ? Promise.<Void>promise().future()
         : Future.succeededFuture(SENT.add(to + " " + text)).mapEmpty(), new TaskOptions());
     WorkflowDeclaration<String, Void> careless =
-        WorkflowDeclaration.of(String.class, Void.class, WorkflowUpgradeTest::careless);
+        WorkflowDeclaration.named(String.class, Void.class, WorkflowUpgradeTest::careless);
     return Future.all(
         node.deployService("delivery/*", Delivery.class, () -> new DeliveryActor(delivery), new ActorOptions()),
         node.deployService("careless/*", Delivery.class, () -> new DeliveryActor(careless), new ActorOptions()));
@@ -121,12 +120,12 @@ class WorkflowUpgradeTest {
       @TempDir Path folder) {
     borough.service(Delivery.class, "delivery/1").start("ada").await();
     command(cluster, "export", "delivery/1", folder.resolve("open.jsonl").toString());
-    WorkflowDeclaration<String, Void> forgetful = WorkflowDeclaration.of(String.class, Void.class, (flow, buyer) -> {
+    WorkflowDeclaration<String, Void> forgetful = WorkflowDeclaration.named(String.class, Void.class, (flow, buyer) -> {
       flow.task("confirm", Mail.class, mail -> mail.send(buyer, "thanks")).await();
       return first(flow, buyer);
     });
     assertThatThrownBy(() -> Workflows.assertReplays(forgetful, folder))
-        .hasMessageContaining("open.jsonl: CHANGED_CODE: step 1 of the run is SLEEP cool-off");
+        .hasMessageContaining("open.jsonl: CHANGED_CODE: the method does not reach the run's step SLEEP cool-off");
     assertThat(Workflows.check(borough, "delivery/", forgetful).await().causes()).containsOnlyKeys("delivery/1");
     assertThat(Workflows.check(borough, "delivery/*", forgetful).await().causes()).containsOnlyKeys("delivery/1");
     assertThat(Workflows.check(borough, "delivery/", DELIVERY).await()).isEqualTo(new ReplayReport(1, 0, Map.of()));

@@ -6,14 +6,13 @@ import io.borough.workflows.WorkflowActor;
 import io.borough.workflows.WorkflowDeclaration;
 
 /** A workflow of three blocking steps, each of which takes the result of the step before. */
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 public interface OrderWorkflow extends Workflow<Long, Long> {
   String PREFIX = "bench-order/";
 
   /** A run in its partition. */
   final class Actor extends WorkflowActor<Long, Long> implements OrderWorkflow {
     private static final WorkflowDeclaration<Long, Long> ORDER =
-        WorkflowDeclaration.of(Long.class, Long.class, Actor::run);
+        WorkflowDeclaration.named(Long.class, Long.class, Actor::run);
 
     /** Called by the node for each partition. */
     public Actor() {
