@@ -88,7 +88,7 @@ class MutationTest {
   /** With the first seed a wrong result leads into a branch that awaits a further signal, so the run has no end. */
   @Test
   void withoutTheDigestOfArgumentsARunHasOtherEffectsThanItsScript() throws Exception {
-    replace(WORKFLOWS.resolve("Arguments.java"), " + text)", ")");
+    replace(WORKFLOWS.resolve("impl/Arguments.java"), " + text)", ")");
     assertThat(failure("Scripts", 2))
         .containsPattern("(bookings|reversals|result|fees) of Script|OTHER_RECEIPT");
   }

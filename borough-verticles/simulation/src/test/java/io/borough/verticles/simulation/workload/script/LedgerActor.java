@@ -23,7 +23,7 @@ final class LedgerActor extends ServiceActor implements Ledger {
   }
 
   @Override
-  public Future<Integer> book(Booking booking) {
+  public Future<Integer> book(Booking booking, String token) {
     int receipt = booking.receipt();
     return note(booking, false).map(receipt);
   }

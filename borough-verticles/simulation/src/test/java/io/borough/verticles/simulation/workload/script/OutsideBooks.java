@@ -22,7 +22,7 @@ final class OutsideBooks {
   Books attempt(Task task) {
     return new Books() {
       @Override
-      public Future<Integer> book(Booking booking) {
+      public Future<Integer> book(Booking booking, String token) {
         int receipt = booking.receipt();
         return note(task, booking, false).map(receipt);
       }

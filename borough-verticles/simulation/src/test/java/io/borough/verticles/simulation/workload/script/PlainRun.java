@@ -111,6 +111,14 @@ final class PlainRun implements Steps {
         .containsExactlyInAnyOrderElementsOf(undoable(toUndo));
   }
 
+  /** Requires that nothing is booked or reversed more often than in this run. The lines are without the fee. */
+  void checkNothingTwice(List<Line> lines) {
+    for (List<Booking> found : List.of(bookings(lines, false), bookings(lines, true))) {
+      assertThat(found).as("the bookings and reversals of %s", script)
+          .allMatch(each -> Collections.frequency(found, each) <= Collections.frequency(booked, each));
+    }
+  }
+
   /** Requires that reversals follow all bookings, the last begun first. The lines are without the fee. */
   void checkOrder(List<Line> lines) {
     assertThat(lines.stream().map(Line::reverses).toList()).as("which lines of %s reverse", script).isSorted();
@@ -121,8 +129,14 @@ final class PlainRun implements Steps {
         .isEqualTo(withoutMembers(expected.subList(0, reversed.size())));
   }
 
-  /** Requires that the fee was paid once, and that an undone run has got just that amount back. */
-  void checkFee(WorkflowStatus<Integer> last, List<Line> fees) {
+  /**
+   * Requires that the fee was paid once, and that an undone run has got just that amount back. A named run logs in
+   * first, so it may be cancelled before any effect.
+   */
+  void checkFee(WorkflowStatus<Integer> last, List<Line> fees, List<Line> others) {
+    if (script.runsNamed() && last.state() == WorkflowState.CANCELLED && fees.isEmpty() && others.isEmpty()) {
+      return;
+    }
     boolean isUndone = last.state() == WorkflowState.CANCELLED || failure != null && bookedAtCommits.isEmpty();
     List<Booking> paid = bookings(fees, false);
     assertThat(paid).as("the fees of %s", script).hasSize(script.paysFee() ? 1 : 0);

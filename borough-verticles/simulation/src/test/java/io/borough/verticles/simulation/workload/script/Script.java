@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  */
 record Script(int number, boolean paysFee, List<Statement> body) {
   static final String PREFIX = "script/";
+  static final String NAMED_PREFIX = "named-script/";
   private static final int MAX_DEPTH = 2;
 
   /** What a statement does. */
@@ -105,7 +106,22 @@ record Script(int number, boolean paysFee, List<Statement> body) {
         || awaitsMembersInTurn(each.alternative()));
   }
 
+  /** Returns whether the script has an undo that takes the result of its step. */
+  boolean undoesByResult() {
+    return undoesByResult(body);
+  }
+
+  private static boolean undoesByResult(List<Statement> block) {
+    return block.stream().anyMatch(each -> each.actions().stream().anyMatch(action -> action.undo() == Undo.BY_RESULT)
+        || undoesByResult(each.body()) || undoesByResult(each.alternative()));
+  }
+
+  /** Returns whether the script runs as a named workflow, and not as one of {@code WorkflowDeclaration.of}. */
+  boolean runsNamed() {
+    return number % 4 >= 2;
+  }
+
   String partition() {
-    return PREFIX + number;
+    return (runsNamed() ? NAMED_PREFIX : PREFIX) + number;
   }
 }

@@ -21,13 +21,13 @@ final class ScriptActor extends WorkflowActor<Script, Integer> implements Script
   }
 
   @Override
-  public Future<Void> signal(int variant, int atMost) {
+  public Future<Void> signal(int variant, int atMost, int approver) {
     int ordinal = delivered.get(variant).get() + 1;
     if (ordinal > atMost) {
       return Future.succeededFuture();
     }
     delivered.get(variant).set(ordinal);
-    return deliver(FlowSteps.SIGNALS.get(variant), valueOfSignal(variant, ordinal));
+    return deliver(FlowSteps.SIGNALS.get(variant), approver * FlowSteps.APPROVERS + valueOfSignal(variant, ordinal));
   }
 
   @Override

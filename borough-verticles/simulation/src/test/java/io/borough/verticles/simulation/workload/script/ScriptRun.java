@@ -6,7 +6,7 @@ import io.vertx.core.Future;
 /** The service of a {@link ScriptActor}. */
 interface ScriptRun extends Workflow<Script, Integer> {
   /** Delivers the next signal of a variant, unless so many have come. So a repeated call does no harm. */
-  Future<Void> signal(int variant, int atMost);
+  Future<Void> signal(int variant, int atMost, int approver);
 
   /** Has the run replayed, by a signal for which no script waits. */
   Future<Void> replay();

@@ -10,9 +10,12 @@ import io.borough.options.TaskOptions;
 import io.borough.verticles.simulation.workload.Restored;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
+import io.borough.verticles.simulation.workload.script.Logins.Session;
 import io.borough.workflows.WorkflowDeclaration;
+import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.WorkflowState;
 import io.borough.workflows.WorkflowStatus;
+import io.borough.workflows.Workflows;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -32,13 +35,18 @@ import java.util.stream.Collectors;
  * Random workflows have the effects and the ends of a plain interpreter. They have loops, repeated names, several
  * signals, steps side by side, catches, commits and undos. Meanwhile their actors are reloaded, some are cancelled, and
  * the hash order and a fee change between replays. A restored cluster ends its runs without a second effect outside.
+ * Half of the runs are named. A restore also changes their tokens, approvers and fees, and some of them are cancelled
+ * under a release that blocks them.
  */
 public final class Scripts implements Workload {
   private static final int MAX_SCRIPTS = 30; // the calm phase may be long
-  private static final Set<String> REFUSALS = Set.of("NO_RUN", "RUN_ENDED", "RUN_COMMITTED");
+  private static final Set<String> REFUSALS = Set.of("NO_RUN", "RUN_ENDED", "RUN_COMMITTED", "NOT_RETRYABLE");
 
   private final List<Script> scripts = new ArrayList<>(); // by their numbers
   private final Set<Script> cancelled = new HashSet<>(); // perhaps
+  private final Set<Script> withdrawn = new HashSet<>(); // a release has lacked their steps
+  private final Set<Script> mended = new HashSet<>(); // a later one has them again
+  private final Set<Script> retried = new HashSet<>(); // an undo has waited for code that reaches its step
   private final Map<Script, Long> startedMs = new HashMap<>(); // of the first acknowledgement
   private final BitSet descending = new BitSet(); // by the scripts' numbers
   private boolean changesOrders = true;
@@ -55,12 +63,16 @@ public final class Scripts implements Workload {
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
     int idleMs = users.cluster().world().choices().oneOf("idle scripts", List.of(100, 100, 60_000));
-    WorkflowDeclaration<Script, Integer> declaration = FlowSteps.declare(this::releaseFor);
+    WorkflowDeclaration<Script, Integer> inferred = FlowSteps.declare(false, this::releaseFor);
+    WorkflowDeclaration<Script, Integer> named = FlowSteps.declare(true, this::releaseFor);
+    node.tasks(Logins.class, task -> () -> Future.succeededFuture(Session.random(users.random())), new TaskOptions());
     node.tasks(Books.class, outside::attempt, new TaskOptions().setFirstPauseMs(20));
     return Future.all(
         node.deployService(LedgerActor.PREFIX + "*", Ledger.class, () -> new LedgerActor(users, () -> ++ticks),
             new ActorOptions()),
-        node.deployService(Script.PREFIX + "*", ScriptRun.class, () -> new ScriptActor(declaration),
+        node.deployService(Script.PREFIX + "*", ScriptRun.class, () -> new ScriptActor(inferred),
+            new ActorOptions().setIdleMs(idleMs)),
+        node.deployService(Script.NAMED_PREFIX + "*", ScriptRun.class, () -> new ScriptActor(named),
             new ActorOptions().setIdleMs(idleMs)));
   }
 
@@ -68,7 +80,8 @@ public final class Scripts implements Workload {
     if (changesOrders && hasUnstableOrder(script) && users.random().nextInt(4) == 0) {
       descending.flip(script.number());
     }
-    return new Release(users.random().nextInt(1, 1_000), descending.get(script.number()));
+    return new Release(users.random().nextInt(1, 1_000), descending.get(script.number()),
+        withdrawn.contains(script) && !mended.contains(script));
   }
 
   private static boolean hasUnstableOrder(Script script) {
@@ -107,11 +120,17 @@ public final class Scripts implements Workload {
 
   private Future<Void> cancel(Borough node, Script script) {
     cancelled.add(script);
-    return orNull(runOf(node, script).cancel());
+    ScriptRun run = runOf(node, script);
+    if (!script.runsNamed() || users.random().nextBoolean()) {
+      return orNull(run.cancel());
+    }
+    withdrawn.add(script);
+    return orNull(run.replay()).compose(blocked -> orNull(run.cancel()));
   }
 
-  private static Future<Void> signal(ScriptRun run, Script script, int variant) {
-    return orNull(run.signal(variant, new PlainRun(script).signals(variant)));
+  private Future<Void> signal(ScriptRun run, Script script, int variant) {
+    int approver = script.runsNamed() ? users.random().nextInt(1_000) : 0;
+    return orNull(run.signal(variant, new PlainRun(script).signals(variant), approver));
   }
 
   /** Gives null for the refusal of a call that comes too early or too late. */
@@ -132,11 +151,14 @@ public final class Scripts implements Workload {
       assertThat(last.state() != WorkflowState.CANCELLED || cancelled.contains(script)).as("%s", last).isTrue();
       PlainRun model = new PlainRun(script);
       model.checkEffects(last, linesOf(script, journal, false));
-      model.checkOrder(linesOf(script, journal, false));
-      model.checkFee(last, linesOf(script, journal, true));
+      if (!retried.contains(script)) { // the other undos have not waited for the retried one
+        model.checkOrder(linesOf(script, journal, false));
+      }
+      model.checkFee(last, linesOf(script, journal, true), linesOf(script, journal, false));
     });
     return journal.size() + " effects of runs with the ends " + ends.values().stream()
-        .collect(Collectors.groupingBy(WorkflowStatus::state, TreeMap::new, Collectors.counting()));
+        .collect(Collectors.groupingBy(WorkflowStatus::state, TreeMap::new, Collectors.counting()))
+        + ", of which " + withdrawn.size() + " lost their steps and " + retried.size() + " needed a retry";
   }
 
   /** The outside is not restored, and keeps the reversals of a run whose cancellation the restore takes back. */
@@ -147,11 +169,16 @@ public final class Scripts implements Workload {
     List<Line> journal = journal(restored.users());
     assertThat(scripts).as("scripts whose start is lost")
         .noneMatch(script -> startedMs.get(script) < restored.fromMs() && !ends.containsKey(script));
+    scripts.stream().filter(Script::runsNamed).forEach(script -> {
+      new PlainRun(script).checkNothingTwice(linesOf(script, journal, false));
+      assertThat(linesOf(script, journal, true)).as("the fees of %s", script).extracting(Line::reverses)
+          .doesNotHaveDuplicates();
+    });
     ends.keySet().removeIf(cancelled::contains);
     ends.forEach((script, last) -> {
       PlainRun model = new PlainRun(script);
       model.checkEffects(last, linesOf(script, journal, false));
-      model.checkFee(last, linesOf(script, journal, true));
+      model.checkFee(last, linesOf(script, journal, true), linesOf(script, journal, false));
     });
   }
 
@@ -174,16 +201,33 @@ public final class Scripts implements Workload {
     return ends;
   }
 
-  /** Only another order of a half-finished loop may block a run, and the former order must let it go on. */
+  /**
+   * Only another order of a half-finished loop or a release without the steps may block a run, and the former code must
+   * let it go on. A named run that is being undone needs that code only for an undo whose result came without it.
+   */
   private void unblock(Users at, Script script, WorkflowStatus<Integer> status) {
-    if (status.blockedBy() == null) {
+    WorkflowFailure cause = status.blockedBy();
+    if (cause == null) {
       return;
-    } else if (!hasUnstableOrder(script) || !script.awaitsMembersInTurn()
-        || !status.blockedBy().reason().equals("CHANGED_CODE")) {
-      throw new IllegalStateException(status.blockedBy() + " blocks " + script);
     }
-    descending.flip(script.number());
-    at.await(node -> orNull(node.service(ScriptRun.class, script.partition()).replay()));
+    boolean undoesAlone = script.runsNamed() && status.failure() != null;
+    boolean hasOtherCode = withdrawn.contains(script) || hasUnstableOrder(script) && script.awaitsMembersInTurn();
+    if (!hasOtherCode || !(undoesAlone ? lacksResultsUndo(script, cause) : cause.reason().equals("CHANGED_CODE"))) {
+      throw new IllegalStateException(cause + " blocks " + script);
+    }
+    mended.add(script);
+    if (hasUnstableOrder(script)) {
+      descending.flip(script.number());
+    }
+    if (undoesAlone) {
+      retried.add(script);
+    }
+    at.await(node -> orNull(undoesAlone ? Workflows.retry(node, script.partition())
+        : node.service(ScriptRun.class, script.partition()).replay()));
+  }
+
+  private static boolean lacksResultsUndo(Script script, WorkflowFailure cause) {
+    return cause.reason().equals("UNDO_REFUSED") && cause.message().contains("NO_UNDO") && script.undoesByResult();
   }
 
   private List<Line> journal(Users at) {

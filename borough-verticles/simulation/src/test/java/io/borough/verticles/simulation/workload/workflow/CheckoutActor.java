@@ -10,29 +10,40 @@ import io.borough.workflows.WorkflowActor;
 import io.borough.workflows.WorkflowDeclaration;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Reserves the items of an order, waits for its approval, pays, sleeps, commits and ships. */
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+/**
+ * Reserves the items of an order, waits for its approval, pays, sleeps, commits and ships. A named run pays with a
+ * token that follows from the time of the approval, which a restore changes.
+ */
 final class CheckoutActor extends WorkflowActor<Order, String> implements Checkout {
   static final String LAPSED = "LAPSED";
   static final String REJECTED = "REJECTED";
   private static final Signal<Boolean> APPROVAL = Signal.of("approval", Boolean.class);
-  static final WorkflowDeclaration<Order, String> CHECKOUT =
-      WorkflowDeclaration.of(Order.class, String.class, CheckoutActor::run).signals(APPROVAL);
 
   CheckoutActor(WorkflowDeclaration<Order, String> declaration) {
     super(declaration);
   }
 
-  private static String run(Flow flow, Order order) {
-    IntStream.range(0, order.together()).mapToObj(index -> reserve(flow, order, index)).toList().forEach(Step::await);
-    IntStream.range(order.together(), order.items().size()).forEach(index -> reserve(flow, order, index).await());
+  @SuppressWarnings("deprecation") // WorkflowDeclaration.of
+  static WorkflowDeclaration<Order, String> declare(boolean named) {
+    BiFunction<Flow, Order, String> method = (flow, order) -> run(flow, order, named);
+    return (named ? WorkflowDeclaration.named(Order.class, String.class, method)
+        : WorkflowDeclaration.of(Order.class, String.class, method)).signals(APPROVAL);
+  }
+
+  private static String run(Flow flow, Order order, boolean named) {
+    IntFunction<Step<Void>> reserve = index -> reserve(flow, named ? "reserve-" + index : "reserve", order, index);
+    IntStream.range(0, order.together()).mapToObj(reserve).toList().forEach(Step::await);
+    IntStream.range(order.together(), order.items().size()).forEach(index -> reserve.apply(index).await());
     if (!flow.signal(APPROVAL, Duration.ofMillis(order.waitMs())).await()
         .orElseThrow(() -> new HandlerException(408, LAPSED, "nobody has decided"))) {
       throw new HandlerException(403, REJECTED, "the order is not approved");
     }
-    String receipt = flow.task(Effect.PAY, Payments.class, bank -> bank.charge(flow.id(), order))
+    String token = named ? "token-" + flow.now().hashCode() : null;
+    String receipt = flow.task(Effect.PAY, Payments.class, bank -> bank.charge(flow.id(), order, token))
         .undo((bank, charged) -> bank.refund(flow.id(), order, charged)).await();
     flow.sleep("pack", Duration.ofMillis(order.sleepMs())).await();
     flow.commit("packed");
@@ -41,10 +52,10 @@ final class CheckoutActor extends WorkflowActor<Order, String> implements Checko
     return receipt;
   }
 
-  private static Step<Void> reserve(Flow flow, Order order, int index) {
+  private static Step<Void> reserve(Flow flow, String name, Order order, int index) {
     Item item = order.items().get(index);
     String step = Effect.item(index);
-    return flow.call("reserve", Stock.class, item.stock(),
+    return flow.call(name, Stock.class, item.stock(),
             stock -> stock.take(flow.id(), order.number(), step, item.count()))
         .undo(stock -> stock.take(flow.id(), order.number(), step, -item.count()));
   }

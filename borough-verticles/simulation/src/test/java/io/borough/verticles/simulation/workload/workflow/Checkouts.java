@@ -49,7 +49,7 @@ import java.util.stream.Stream;
  * Workflows reserve stock, wait for an approval, pay and ship, among refusals, lapses, cancellations, deadlines and
  * repeated starts. An operator settles the payments whose effect is unknown. Every run ends. It has either shipped, or
  * undone each success once and the last first, so stock and money are conserved. What callers were told holds. A
- * restored cluster ends its runs too, and a payment that comes again has its id.
+ * restored cluster ends its runs too, and a payment that comes again has its id. The seed chooses the form.
  */
 public final class Checkouts implements Workload {
   private static final int MAX_ORDERS = 120; // the calm phase may be long
@@ -94,11 +94,12 @@ public final class Checkouts implements Workload {
     List<Future<String>> deployed = new ArrayList<>();
     deployed.add(node.deployService(StockActor.PREFIX + "*", Stock.class, () -> new StockActor(users, () -> ++ticks),
         new ActorOptions()));
+    WorkflowDeclaration<Order, String> usual = CheckoutActor.declare(choices.isOn("named checkouts", 0.5));
     for (Kind kind : Kind.values()) {
       WorkflowDeclaration<Order, String> declaration = switch (kind) {
-        case USUAL -> CheckoutActor.CHECKOUT;
-        case HURRIED -> CheckoutActor.CHECKOUT.deadline(deadline);
-        case CLEARED -> CheckoutActor.CHECKOUT.keepFor(Duration.ofMillis(100));
+        case USUAL -> usual;
+        case HURRIED -> usual.deadline(deadline);
+        case CLEARED -> usual.keepFor(Duration.ofMillis(100));
       };
       deployed.add(node.deployService(Order.prefixOf(kind) + "*", Checkout.class,
           () -> new CheckoutActor(declaration), options));

@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 /**
  * Random workflows give up, race, start children and continue. Users signal and cancel them, and an operator retries,
  * restarts, terminates and erases. Every run ends, each effect stands once or is undone, each task keeps its id, and no
- * signal is lost. All that holds in a restored cluster too.
+ * signal is lost. All that holds in a restored cluster too. The runs of odd seeds are named.
  */
 public final class Families implements Workload {
   private static final int MAX_ROOTS = 30; // the calm phase may be long
@@ -60,6 +60,7 @@ public final class Families implements Workload {
 
   private final Map<String, Round> seen = new LinkedHashMap<>(); // by partition, perhaps from a turn without effect
   private final Map<String, String> partitions = new HashMap<>(); // by round
+  private final Map<String, String> idsOfChildren = new HashMap<>(); // by partition and round
   private final Set<String> roots = new HashSet<>();
   private final Set<String> erased = new HashSet<>(); // perhaps
   private final Set<String> terminated = new HashSet<>(); // perhaps
@@ -87,8 +88,10 @@ public final class Families implements Workload {
 
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
-    WorkflowDeclaration<Input, Notes> declaration = choices.isOn("families have a deadline", 0.4)
-        ? MemberActor.MEMBER.deadline(Duration.ofSeconds(3)) : MemberActor.MEMBER;
+    WorkflowDeclaration<Input, Notes> usual =
+        MemberActor.declare(choices.seed() % 2 != 0, () -> users.random().nextBoolean());
+    WorkflowDeclaration<Input, Notes> declaration =
+        choices.isOn("families have a deadline", 0.4) ? usual.deadline(Duration.ofSeconds(3)) : usual;
     node.tasks(Supplies.class, task -> provider.attempt(vertx, task),
         new TaskOptions().setMaxAttempts(Provider.ATTEMPTS).setFirstPauseMs(20));
     return Future.all(
@@ -98,7 +101,12 @@ public final class Families implements Workload {
             new ActorOptions().setIdleMs(choices.oneOf("idle families", List.of(100, 60_000)))));
   }
 
+  /** The provider knows work by its round's id, and would take that of a child with a second id for new work. */
   private void observe(String partition, Round round) {
+    String place = partition + " with " + round.input().furtherRounds() + " further rounds";
+    if (!roots.contains(partition) && !idsOfChildren.computeIfAbsent(place, first -> round.id()).equals(round.id())) {
+      users.cluster().world().fail(new AssertionError(place + " has a second id, " + round.id()));
+    }
     seen.put(partition, round);
     partitions.put(round.id(), partition);
   }
@@ -152,7 +160,7 @@ public final class Families implements Workload {
     }
     String partition = Member.PREFIX + id;
     roots.add(partition);
-    Input input = new Input(users.random().nextInt(1, 3), users.random().nextInt(3), null);
+    Input input = new Input(users.random().nextInt(1, 3), users.random().nextInt(3), null, null);
     return assure(partition, "its start", member(node, partition).start(input),
         diary -> diary.rounds().get(0).input().equals(input));
   }

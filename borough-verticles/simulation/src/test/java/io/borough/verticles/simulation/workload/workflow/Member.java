@@ -16,8 +16,9 @@ interface Member extends Workflow<Member.Input, Member.Notes> {
    *
    * @param generations how many may follow below this run
    * @param before the notes of the round that has continued, or null
+   * @param token of a named parent, or null
    */
-  record Input(int generations, int furtherRounds, Notes before) {}
+  record Input(int generations, int furtherRounds, Notes before, String token) {}
 
   /** What the method has seen in a round: the results or reasons of steps, and the signals. */
   record Notes(String round, Map<String, String> outcomes, List<String> signals) {}

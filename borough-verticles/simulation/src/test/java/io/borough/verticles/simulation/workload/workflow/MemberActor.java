@@ -19,16 +19,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Makes the random {@link Move moves} of each round, and then continues or returns. */
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+/**
+ * Makes the random {@link Move moves} of each round, and then continues or returns. A named run begins the steps of a
+ * move in any order. Its tasks and children get a token that follows from the time, the outcomes and the signals so
+ * far, all of which a restore may change.
+ */
 final class MemberActor extends WorkflowActor<Member.Input, Member.Notes> implements Member {
   static final String STOCK = "family-stock/1";
   static final String DONE = "done";
   static final Signal<String> NEWS = Signal.of("news", String.class);
-  static final WorkflowDeclaration<Input, Notes> MEMBER =
-      WorkflowDeclaration.of(Input.class, Notes.class, MemberActor::run).signals(NEWS);
 
   private final Value<Diary> diary = declareValue("diary", Diary.class, new Diary(List.of(), List.of(), 0));
   private final BiConsumer<String, Round> observer;
@@ -39,10 +42,23 @@ final class MemberActor extends WorkflowActor<Member.Input, Member.Notes> implem
     this.observer = observer;
   }
 
-  private static Notes run(Flow flow, Input input) {
+  /** The supplier tells a named run whether to begin the steps of a move from the last to the first. */
+  @SuppressWarnings("deprecation") // WorkflowDeclaration.of
+  static WorkflowDeclaration<Input, Notes> declare(boolean named, BooleanSupplier descends) {
+    BiFunction<Flow, Input, Notes> method = (flow, input) -> run(flow, input, named, named && descends.getAsBoolean());
+    return (named ? WorkflowDeclaration.named(Input.class, Notes.class, method)
+        : WorkflowDeclaration.of(Input.class, Notes.class, method)).signals(NEWS);
+  }
+
+  private static Notes run(Flow flow, Input input, boolean named, boolean descends) {
     Notes notes = new Notes(flow.id(), new TreeMap<>(), new ArrayList<>());
     for (Move move : Move.of(flow.id(), input.generations() > 0)) {
-      List<Step<?>> steps = move.actions().stream().<Step<?>>map(action -> begin(flow, input, action)).toList();
+      String token = named ? "token-" + (flow.now() + " " + notes + " " + input).hashCode() : null;
+      List<Step<?>> steps = new ArrayList<>();
+      for (int count = move.actions().size(), index = 0; index < count; index++) {
+        Action action = move.actions().get(descends ? count - 1 - index : index);
+        steps.add(descends ? 0 : index, begin(flow, input, action, token));
+      }
       try {
         switch (move.join()) {
           case ALL -> flow.awaitAll(steps);
@@ -59,31 +75,38 @@ final class MemberActor extends WorkflowActor<Member.Input, Member.Notes> implem
       }
     }
     return input.furtherRounds() == 0 ? notes
-        : flow.continueWith(new Input(input.generations(), input.furtherRounds() - 1, notes));
+        : flow.continueWith(new Input(input.generations(), input.furtherRounds() - 1, notes, input.token()));
   }
 
-  private static Step<?> begin(Flow flow, Input input, Action action) {
+  private static Step<?> begin(Flow flow, Input input, Action action, String token) {
     String step = action.step();
     return switch (action.kind()) {
-      case TASK -> task(flow, action).undo(provider -> provider.takeBack(action));
-      case TASK_THAT_GIVES_UP -> task(flow, action).giveUpAfter(Duration.ofMillis(action.limitMs()))
+      case TASK -> task(flow, action, token).undo(provider -> provider.takeBack(action));
+      case TASK_THAT_GIVES_UP -> task(flow, action, token).giveUpAfter(Duration.ofMillis(action.limitMs()))
           .undo(provider -> provider.takeBack(action));
       case CALL -> flow.call(step, Stock.class, STOCK, stock -> stock.take(flow.id(), 0, step, 1))
           .undo(stock -> stock.take(flow.id(), 0, step, -1));
       case CHILD -> flow.child(step, Member.class, action.child(),
-          new Input(input.generations() - 1, action.child().hashCode() & 1, null)).undo(child -> child.revoke());
+          new Input(input.generations() - 1, action.child().hashCode() & 1, null, token)).undo(child -> child.revoke());
     };
   }
 
-  private static UndoableStep<Supplies, Void> task(Flow flow, Action action) {
-    return flow.task(action.step(), Supplies.class, provider -> provider.supply(action));
+  private static UndoableStep<Supplies, Void> task(Flow flow, Action action, String token) {
+    return flow.task(action.step(), Supplies.class, provider -> provider.supply(action, token));
   }
 
   private static void race(Flow flow, Move move, List<Step<?>> steps, Notes notes) {
+    Step<?> patience = flow.sleep("patience", Duration.ofMillis(move.dawdles() ? 0 : move.sleepMs()));
+    if (move.dawdles()) {
+      patience.await();
+    }
     Step<String> news = flow.signal(NEWS);
+    if (move.dawdles()) { // the wait loses, although it may take a signal meanwhile
+      flow.sleep("delay", Duration.ofMillis(move.sleepMs())).await();
+    }
     List<Step<?>> rivals = new ArrayList<>(steps);
     rivals.add(news);
-    rivals.add(flow.sleep("patience", Duration.ofMillis(move.sleepMs())));
+    rivals.add(patience);
     Step<?> winner = flow.first(move.name(), rivals);
     if (winner == news) {
       notes.signals().add(news.await());

@@ -8,10 +8,12 @@ import java.util.stream.IntStream;
  * Steps that a {@link MemberActor} begins together, and how it awaits them.
  *
  * @param sleepMs of the sleep that takes part in a race, beside a wait for a signal
+ * @param dawdles whether a race begins late, when its sleep has ended and its wait may have a signal already
  * @param catches whether the method goes on after a refusal
  * @param inspects whether it then awaits each step too, and notes the outcomes
  */
-record Move(String name, Join join, List<Action> actions, int sleepMs, boolean catches, boolean inspects) {
+record Move(String name, Join join, List<Action> actions, int sleepMs, boolean dawdles, boolean catches,
+    boolean inspects) {
   enum Join { ALL, FIRST, COMMIT }
 
   enum Kind { TASK, TASK_THAT_GIVES_UP, CALL, CHILD }
@@ -46,8 +48,8 @@ record Move(String name, Join join, List<Action> actions, int sleepMs, boolean c
       List<Action> actions = IntStream.range(0, count).mapToObj(each -> new Action(round, name + "-" + each,
           Kind.values()[random.nextInt(hasChildren ? 4 : 3)], trouble(random), trouble(random),
           1 << random.nextInt(10), 30 << random.nextInt(7))).toList();
-      return new Move(name, join, actions, random.nextInt(1 << random.nextInt(11)), random.nextInt(3) > 0,
-          random.nextBoolean());
+      return new Move(name, join, actions, random.nextInt(1 << random.nextInt(11)), random.nextInt(3) == 0,
+          random.nextInt(3) > 0, random.nextBoolean());
     }).toList();
   }
 

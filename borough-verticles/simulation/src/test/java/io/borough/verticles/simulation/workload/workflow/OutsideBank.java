@@ -31,8 +31,8 @@ final class OutsideBank {
 
   /** The tasks of a checkout. */
   interface Payments {
-    /** Returns the task's id as the receipt. */
-    Future<String> charge(String run, Order order);
+    /** Returns the task's id as the receipt. The token, which may be null, does not tell what is charged. */
+    Future<String> charge(String run, Order order, String token);
 
     Future<Void> refund(String run, Order order, String receipt);
   }
@@ -45,7 +45,7 @@ final class OutsideBank {
   Payments attempt(Vertx vertx, Task task) {
     return new Payments() {
       @Override
-      public Future<String> charge(String run, Order order) {
+      public Future<String> charge(String run, Order order, String token) {
         return serve(vertx, task, run, order, false).map(task.id());
       }
 

@@ -31,7 +31,8 @@ final class Provider {
   record Work(Action action, boolean undoes) {}
 
   interface Supplies {
-    Future<Void> supply(Action action);
+    /** The token, which may be null, does not tell what is supplied. */
+    Future<Void> supply(Action action, String token);
 
     /** Also voids a supply that arrives later. */
     Future<Void> takeBack(Action action);
@@ -44,7 +45,7 @@ final class Provider {
   Supplies attempt(Vertx vertx, Task task) {
     return new Supplies() {
       @Override
-      public Future<Void> supply(Action action) {
+      public Future<Void> supply(Action action, String token) {
         return serve(vertx, task.id(), new Work(action, false), action.trouble());
       }
 
