@@ -406,7 +406,8 @@ final class Replay<I, R> implements Flow {
   private String declaredName(Signal<?> signal) {
     requireOwnThread();
     if (!run.declaration.signals.contains(signal)) {
-      throw halt(FAULTY_CODE, signal.name(), "the workflow's declaration lacks the signal " + signal.name());
+      throw halt(FAULTY_CODE, signal.name(), "the workflow's declaration lacks the signal " + signal.name()
+          + ": add it to signals()");
     }
     return signal.name();
   }
@@ -715,6 +716,7 @@ final class Replay<I, R> implements Flow {
     private final ServiceCall<T> call;
     private final int awaitsBefore = awaits;
     private boolean hasUndo;
+    private boolean undoTakesResult;
 
     private Call(StepRow row, Class<S> type, ServiceCall<T> call) {
       super(row);
@@ -755,7 +757,16 @@ final class Replay<I, R> implements Flow {
       } else if (isNew(row)) {
         row.limit = limit;
       }
+      requireUndoWithoutResult();
       return this;
+    }
+
+    /** Under the deprecated rules such an undo is skipped, and the task's effect stays. */
+    private void requireUndoWithoutResult() {
+      if (run.row.named && isNew(row) && row.limit != null && undoTakesResult) {
+        throw halt(FAULTY_CODE, row.name, row + " may give up without a result, so its undo must not take one. Pass a"
+            + " reference of your own to both calls, such as one made from flow.id()");
+      }
     }
 
     @Override
@@ -765,7 +776,8 @@ final class Replay<I, R> implements Flow {
         undoNeedsResult = true;
         throw suspend();
       }
-      row.undoNeedsResult |= run.row.named && isNew(row);
+      undoTakesResult = true;
+      requireUndoWithoutResult();
       return nameUndo(target -> function.run(target, outcome()), row.state == State.SUCCEEDED);
     }
 

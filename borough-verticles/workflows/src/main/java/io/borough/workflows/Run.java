@@ -675,7 +675,7 @@ final class Run<I, R> implements ReplayedRun {
     if (!row.named) {
       Replay<I, R> replay = Replay.undoing(this, step);
       begin(replay, replay.undo() == null ? List.of() : List.of(replay.undo()), at);
-    } else if (!step.undoNeedsResult) {
+    } else {
       beginNamedUndo(step, at);
     }
   }

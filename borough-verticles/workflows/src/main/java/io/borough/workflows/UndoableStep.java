@@ -23,7 +23,8 @@ public sealed interface UndoableStep<S, R> extends Step<R> permits Replay.Call {
    *
    * <p><b>The task may have had its effect.</b> So an {@link #undo(BlockingRun) undo that needs no result} begins at
    * once, and a late attempt of the task can overtake it. Neither the method nor other undos wait for it, but the run
-   * ends only after it. An undo that takes the result cannot run.
+   * ends only after it. An undo that takes the result could not run, so it blocks the run before the task
+   * begins.
    *
    * <p>Call this once, before the next await. It needs feature level 13, and does not change a step that has begun. On
    * a call or a child it blocks the run, because a message cannot be recalled: use {@link Flow#first} with a sleep.

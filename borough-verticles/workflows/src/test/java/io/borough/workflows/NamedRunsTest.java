@@ -185,6 +185,15 @@ class NamedRunsTest {
   }
 
   @Test
+  void aTaskThatMayGiveUpDoesNotBeginWithAnUndoThatNeedsItsResult() {
+    RunInMemory memory = new RunInMemory(named((flow, input) -> flow.task("pay", Bank.class, bank -> bank.pay("ann", 5))
+        .giveUpAfter(Duration.ofHours(1)).undo(Bank::refund).await()));
+
+    assertThat(memory.run.row.blockedBy.message()).contains("its undo must not take one");
+    assertThat(memory.begun).isEmpty();
+  }
+
+  @Test
   void nothingBeforeACommitIsUndone() {
     RunInMemory memory = new RunInMemory(named((flow, input) -> {
       pay(flow, "ann").await();

@@ -2,6 +2,9 @@ package io.borough.workflows.impl;
 
 import io.borough.ServiceCall;
 import io.borough.workflows.WorkflowFailure;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -28,6 +31,7 @@ public final class NamedSteps implements StepMatching {
   private final Set<String> namesOfEffects = new HashSet<>();
   private final BitSet met = new BitSet(); // by their places
   private boolean hasNewSteps;
+  private String lastGiven; // the whole name of the present step
 
   public NamedSteps(List<StepRow> stored) {
     this.stored = stored;
@@ -37,19 +41,15 @@ public final class NamedSteps implements StepMatching {
   /** Names come from the application's data, so one that cannot be stored keeps its beginning and gets a hash. */
   @Override
   public String storedName(String given) {
+    lastGiven = given;
     if (given == null || given.isEmpty() || StepRow.isValidName(given)) {
       return given;
     }
     String hash = "~" + Arguments.digestOf(given).substring(0, HASH_DIGITS);
-    String name = hash;
-    for (int points = 1; points <= given.codePointCount(0, given.length()); points++) {
-      String longer = given.substring(0, given.offsetByCodePoints(0, points)) + hash;
-      if (!StepRow.isValidName(longer)) {
-        break;
-      }
-      name = longer;
-    }
-    return name;
+    CharBuffer beginning = CharBuffer.wrap(given.substring(0, StepRow.validPrefixLength(given)));
+    StandardCharsets.UTF_8.newEncoder() // stops before the first character that does not fit
+        .encode(beginning, ByteBuffer.allocate(StepRow.MAX_NAME_BYTES - hash.length()), true);
+    return given.substring(0, beginning.position()) + hash;
   }
 
   @Override
@@ -64,9 +64,9 @@ public final class NamedSteps implements StepMatching {
     if (name == null || name.isEmpty()) {
       return new Match(null, Blockage.FAULTY_CODE.at(null, "a step has no name"));
     } else if (!name.equals(wanted.name) && (wanted.hasEffect() || namesOfEffects.contains(name))) {
-      return new Match(null, Blockage.FAULTY_CODE.at(name, "two steps have the name " + name + ", and that of a task,"
-          + " a call or a child may occur only once in a run. Name each step after what it is for, as in \"" + name
-          + "-\" + person.id()"));
+      return new Match(null, Blockage.FAULTY_CODE.at(name, "two steps have the name " + lastGiven + ", and that of a"
+          + " task, a call or a child may occur only once in a run. Name each step of a loop after its item, as in"
+          + " \"pay-\" + person.id(), and give the loop no item twice"));
     } else if (wanted.hasEffect()) {
       namesOfEffects.add(name);
     }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A step as the table {@code steps} stores it. docs/reference/workflows.md has the format. One thread. */
@@ -43,7 +44,6 @@ public final class StepRow {
   public String cause; // the item, signal or digest from which ids by arguments follow; null for the step's name
   public StoredUndo undo; // null until its arguments are known
   public String undoService; // the class of the undo's interface, in a named run
-  public boolean undoNeedsResult; // in a named run
   public Instant began;
   public long revision; // of the turn that began the step; tells its callbacks from those before a drop or a rewind
   public Instant until; // of a sleep, a timeout, or a task that may give up
@@ -83,6 +83,12 @@ public final class StepRow {
 
   public static boolean isValidName(String name) {
     return name != null && NAME.matcher(name).matches() && Buffer.buffer(name).length() <= MAX_NAME_BYTES;
+  }
+
+  /** Returns the length of a name up to its first character that no name may have. */
+  static int validPrefixLength(String name) {
+    Matcher valid = NAME.matcher(name);
+    return valid.lookingAt() ? valid.end() : 0;
   }
 
   /** Returns the {@link #method} of a step. A task has no partition, so its interface tells who receives it. */
@@ -207,7 +213,7 @@ public final class StepRow {
         .with("digest", digest).with("values", values).with("order", order).with("cause", cause).with("task", task)
         .with("content", content).with("detached", detached).with("rivals", rivals.isEmpty() ? null : rivals)
         .with("winner", winner).with("report", report).with("undoSkipped", undoSkipped)
-        .with("undoService", undoService).with("undoNeedsResult", undoNeedsResult);
+        .with("undoService", undoService);
     if (undo != null) {
       json.with("undoMethod", undo.method()).with("undoDigest", undo.digest())
           .with("undoArguments", Objects.toString(undo.arguments(), null));
@@ -232,7 +238,6 @@ public final class StepRow {
           arguments == null ? null : Buffer.buffer(arguments));
     }
     row.undoService = fields.getString("undoService");
-    row.undoNeedsResult = fields.getBoolean("undoNeedsResult", false);
     row.began = json.time("began");
     row.revision = fields.getLong("revision");
     row.until = json.time("until");
