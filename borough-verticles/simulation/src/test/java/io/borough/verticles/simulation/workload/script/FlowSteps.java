@@ -28,6 +28,7 @@ final class FlowSteps implements Steps {
   static final List<Signal<Integer>> SIGNALS =
       List.of(Signal.of("left", Integer.class), Signal.of("right", Integer.class));
   static final Signal<Integer> UNHEEDED = Signal.of("unheeded", Integer.class);
+  static final Signal<Integer> GO = Signal.of("go", Integer.class);
   private static final Signal<Integer> NEVER = Signal.of("never", Integer.class);
 
   private final Flow flow;
@@ -49,13 +50,16 @@ final class FlowSteps implements Steps {
         (flow, script) -> new FlowSteps(flow, script, releases.apply(script)).run();
     WorkflowDeclaration<Script, Integer> code = named ? WorkflowDeclaration.named(Script.class, Integer.class, method)
         : WorkflowDeclaration.of(Script.class, Integer.class, method);
-    return code.signals(SIGNALS.get(0), SIGNALS.get(1), UNHEEDED, NEVER);
+    return code.signals(SIGNALS.get(0), SIGNALS.get(1), UNHEEDED, GO, NEVER);
   }
 
   private int run() {
     if (release.lacksSteps()) {
       return 0;
-    } else if (script.paysFee()) {
+    } else if (script.beginsLate()) {
+      flow.signal(GO).await();
+    }
+    if (script.paysFee()) {
       int amount = script.runsNamed() ? logIn().rates().get(1) : release.fee();
       Booking fee = new Booking(script.number(), Booking.FEE, "", amount, false);
       flow.task("fee", Books.class, books -> books.book(fee, null)).undo(books -> books.reverse(fee, fee.receipt()))

@@ -121,6 +121,11 @@ record Script(int number, boolean paysFee, List<Statement> body) {
     return number % 4 >= 2;
   }
 
+  /** Returns whether the named run first waits for the final checks, so that a restore is likely to repeat it. */
+  boolean beginsLate() {
+    return number % 8 == 3;
+  }
+
   String partition() {
     return (runsNamed() ? NAMED_PREFIX : PREFIX) + number;
   }

@@ -31,6 +31,11 @@ final class ScriptActor extends WorkflowActor<Script, Integer> implements Script
   }
 
   @Override
+  public Future<Void> go() {
+    return deliver(FlowSteps.GO, 0);
+  }
+
+  @Override
   public Future<Void> replay() {
     return deliver(FlowSteps.UNHEEDED, 0);
   }

@@ -185,6 +185,8 @@ public final class Scripts implements Workload {
   /** Sends the missing signals until every run has ended, and returns the last statuses of the runs that exist. */
   private Map<Script, WorkflowStatus<Integer>> awaitEnds(Users at) {
     Map<Script, WorkflowStatus<Integer>> ends = new LinkedHashMap<>();
+    scripts.stream().filter(Script::beginsLate)
+        .forEach(script -> at.await(node -> orNull(node.service(ScriptRun.class, script.partition()).go())));
     for (Script script : scripts) {
       at.eventually(() -> {
         WorkflowStatus<Integer> status = at.await(node -> {

@@ -8,6 +8,8 @@ import io.borough.Borough;
 import io.borough.Entry;
 import io.borough.Page;
 import io.borough.ScanOptions;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.info.PendingWork;
 import io.borough.options.ActorOptions;
@@ -147,7 +149,9 @@ public final class Families implements Workload {
       return Future.succeededFuture();
     }
     String partition = found.get(users.random().nextInt(found.size()));
-    return call.apply(partition).map(told -> partition + " " + told);
+    return call.apply(partition).recover(cause -> erased.contains(partition) // an erasure also removes stored replies
+        && cause instanceof BoroughException failure && failure.code() == ErrorCode.ERASED
+        ? Future.succeededFuture("erased") : Future.failedFuture(cause)).map(told -> partition + " " + told);
   }
 
   private Member member(Borough node, String partition) {
