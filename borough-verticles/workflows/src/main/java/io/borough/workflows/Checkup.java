@@ -13,11 +13,9 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Finds the open steps whose work is gone. No turn tells an actor when an operator, an import, a rewind or its own code
@@ -27,6 +25,7 @@ import java.util.stream.Stream;
  */
 final class Checkup {
   private static final Duration AFTER_TIMER = Duration.ofSeconds(1);
+  private static final Duration EARLY = AFTER_TIMER; // by less than this, so that it still follows a step's timer
   private static final Duration OVERDUE = Duration.ofMinutes(1);
   private static final Duration YEAR = Duration.ofDays(365);
   private static final long FIRST_PAUSE_MS = 10_000; // most steps end sooner, and cost no checkup
@@ -35,27 +34,61 @@ final class Checkup {
 
   private Checkup() {}
 
-  /** Returns the time until the next checkup. Its moment follows from the steps, so events do not postpone it. */
-  static Duration delay(Run<?, ?> run, Instant now) {
+  /**
+   * The timer of a checkup, as a turn sets it.
+   *
+   * @param set the time of that turn
+   */
+  record Appointment(Instant set, Duration delay) {
+    /**
+     * Returns whether this timer can stay in the place of a later turn's. It must be new, because an event also
+     * brings back a timer that somebody has cancelled.
+     */
+    boolean servesFor(Appointment later) {
+      return isJustBefore(set, later.set) && isJustBefore(set.plus(delay), later.set.plus(later.delay));
+    }
+
+    private static boolean isJustBefore(Instant time, Instant other) {
+      return !time.isAfter(other) && time.plus(EARLY).isAfter(other);
+    }
+  }
+
+  /**
+   * Returns the time until the next checkup. Its moment follows from the steps, so events do not postpone it.
+   *
+   * @param hasLooked whether a checkup ends in this turn, which may have come early
+   */
+  static Duration delay(Run<?, ?> run, Instant now, boolean hasLooked) {
     if (run.isBetweenRounds()) {
       return Duration.ZERO;
     }
-    List<StepRow> working = working(run);
-    // Children live long, and each checkup reads them all, so only the oldest causes checkups.
-    Stream<StepRow> watched = Stream.concat(working.stream().filter(step -> step.kind != Kind.CHILD),
-        working.stream().filter(step -> step.kind == Kind.CHILD).limit(1));
-    Instant due = Stream.concat(nextTimer(run).stream().map(time -> time.plus(AFTER_TIMER)),
-        watched.map(step -> nextLook(step.began, now)))
-        .min(Comparator.naturalOrder()).orElse(now.plus(YEAR));
-    return Duration.ofMillis(Math.max(1, Math.min(Duration.between(now, due).toMillis(), YEAR.toMillis())));
+    Instant latest = now.plus(YEAR);
+    Instant due = nextTimer(run).map(time -> earlier(time.plus(AFTER_TIMER), latest)).orElse(latest);
+    Instant lookedUntil = hasLooked && run.row.named ? now.plus(EARLY) : now;
+    boolean hasChild = false; // children live long, and each checkup reads them all, so only the oldest causes checkups
+    for (StepRow step : run.open()) {
+      if (isWorking(step) && !(hasChild && step.kind == Kind.CHILD)) {
+        due = earlier(due, nextLook(step.began, lookedUntil));
+        hasChild |= step.kind == Kind.CHILD;
+      }
+    }
+    return Duration.ofMillis(Math.max(1, Duration.between(now, due).toMillis()));
   }
 
   private static Optional<Instant> nextTimer(Run<?, ?> run) {
     if (run.isBetweenRounds()) {
       return Optional.of(run.row.started);
     }
-    return Stream.concat(Stream.of(run.row.deadline), run.open().stream().map(step -> step.until))
-        .filter(Objects::nonNull).min(Comparator.naturalOrder());
+    Instant next = run.row.deadline;
+    for (StepRow step : run.open()) {
+      next = earlier(next, step.until);
+    }
+    return Optional.ofNullable(next);
+  }
+
+  /** Takes null for never. */
+  private static Instant earlier(Instant time, Instant other) {
+    return time == null || other != null && other.isBefore(time) ? other : time;
   }
 
   private static Instant nextLook(Instant began, Instant now) {
@@ -67,7 +100,11 @@ final class Checkup {
 
   /** Returns the steps that should have a task, a message or a child. */
   static List<StepRow> working(Run<?, ?> run) {
-    return run.open().stream().filter(step -> step.hasEffect() && step.state == State.OPEN).toList();
+    return run.open().stream().filter(Checkup::isWorking).toList();
+  }
+
+  private static boolean isWorking(StepRow step) {
+    return step.hasEffect() && step.state == State.OPEN;
   }
 
   /**

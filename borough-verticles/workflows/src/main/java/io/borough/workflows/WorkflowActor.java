@@ -103,6 +103,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   // Null without a run. A turn that changes it also writes, so the actor is evicted if that turn has no effect.
   private transient Run<I, R> run;
+  private transient Checkup.Appointment checkup; // the last that this actor has set; null before the first
 
   /**
    * Declares the state and the versions of a workflow.
@@ -439,7 +440,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     if (run.checkedUp(lost, now()) || run.row.state == WorkflowState.BLOCKED || run.isBetweenRounds()) {
       return writeOrContinue(null, run.retry(moment()));
     }
-    setTimersOfState(turn(), null);
+    setCheckup(null, true);
     return null;
   }
 
@@ -557,8 +558,19 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     boolean blocked = state == WorkflowState.BLOCKED;
     if (state.hasEnded() && state != before) {
       turn.cancelTimer(versionTimer()).setTimer(CLEAR_TIMER, Run.after(now(), declaration.keepFor), null);
-    } else if (!state.hasEnded() && !(blocked && before == WorkflowState.BLOCKED)) {
-      turn.setNamedTimer(versionTimer(), blocked ? FIRST_RETRY : Checkup.delay(run, now()));
+    } else if (blocked && before != WorkflowState.BLOCKED) {
+      turn.setNamedTimer(versionTimer(), FIRST_RETRY);
+    } else if (!blocked && !state.hasEnded()) {
+      setCheckup(before, false);
+    }
+  }
+
+  /** Quick steps of a named run share one timer. A run that was blocked or is being undone may have another. */
+  private void setCheckup(WorkflowState before, boolean hasLooked) {
+    Checkup.Appointment next = new Checkup.Appointment(now(), Checkup.delay(run, now(), hasLooked));
+    if (!run.row.named || before != WorkflowState.RUNNING || checkup == null || !checkup.servesFor(next)) {
+      turn().setNamedTimer(versionTimer(), next.delay());
+      checkup = next;
     }
   }
 

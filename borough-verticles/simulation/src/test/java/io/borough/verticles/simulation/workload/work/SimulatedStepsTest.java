@@ -42,6 +42,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,6 +66,7 @@ class SimulatedStepsTest {
   private final Scenario scenario = new Scenario();
   private final Map<String, String> effects = new LinkedHashMap<>(); // the first of each task id
   private final List<String> reminders = new ArrayList<>();
+  private final List<Promise<Void>> slowTasks = new ArrayList<>();
   private WorkflowDeclaration<String, Void> code;
   private SimulatedCluster cluster;
   private long fee = 1_500;
@@ -142,16 +144,27 @@ class SimulatedStepsTest {
   }
 
   private void start(Duration deadline, Consumer<Flow> method) {
-    code = WorkflowDeclaration.of(String.class, Void.class, (flow, input) -> {
+    start(WorkflowDeclaration.of(String.class, Void.class, (flow, input) -> {
       method.accept(flow);
       return null;
-    }).signals(NAME).deadline(deadline);
+    }).deadline(deadline));
+  }
+
+  private void startNamed(Consumer<Flow> method) {
+    start(WorkflowDeclaration.named(String.class, Void.class, (flow, input) -> {
+      method.accept(flow);
+      return null;
+    }));
+  }
+
+  private void start(WorkflowDeclaration<String, Void> declaration) {
+    code = declaration.signals(NAME);
     cluster = scenario.cluster();
     String backups = backups();
     cluster.options(options -> options.setShards(1).getBackup().setTo(backups)).onStart(node -> {
       node.borough().tasks(Bank.class, task -> what -> {
         effects.putIfAbsent(task.id(), what);
-        return what.equals("slow") ? Promise.<Void>promise().future() : Future.succeededFuture();
+        return what.equals("slow") ? Future.future(slowTasks::add) : Future.succeededFuture();
       }, new TaskOptions());
       ActorOptions options = new ActorOptions().setMaxMessageAttempts(messageAttempts);
       return Future.all(node.borough().deployService("stock/*", Stock.class, StockActor::new, options),
@@ -412,6 +425,67 @@ class SimulatedStepsTest {
 
     assertThat(await(FAILED).failure().reason()).isEqualTo("DEADLINE_PASSED");
     assertThat(effects.values()).containsExactly("nobody");
+  }
+
+  private Instant nextCheckup() {
+    return partition(run -> run.timers(null, 10)).stream().filter(timer -> timer.id().equals("version-1"))
+        .findFirst().orElseThrow().due();
+  }
+
+  /** Has the first slow task succeed after a time, and awaits the step that follows it. */
+  private void finishSlowTaskAfter(Duration time, String next) {
+    cluster.runFor(time);
+    call(node -> Future.succeededFuture(slowTasks.get(0).tryComplete()));
+    scenario.until(PATIENCE, () -> order(Order::status).open().get(0).name().equals(next));
+  }
+
+  private static void bookTwiceSlowly(Flow flow) {
+    book(flow, "first", "slow").await();
+    book(flow, "second", "slow").await();
+  }
+
+  @Test
+  void aQuickStepLeavesItsCheckupToTheNextStepWhoseLostTaskIsFound() {
+    startNamed(SimulatedStepsTest::bookTwiceSlowly);
+    Instant first = nextCheckup();
+    finishSlowTaskAfter(Duration.ofMillis(300), "second");
+    assertThat(nextCheckup()).isEqualTo(first);
+
+    partition(run -> run.cancelTask("second"));
+    awaitLossOf("second");
+  }
+
+  @Test
+  void aCheckupThatCameEarlyIsNotRepeated() {
+    startNamed(SimulatedStepsTest::bookTwiceSlowly);
+    Instant first = nextCheckup();
+    finishSlowTaskAfter(Duration.ofMillis(600), "second");
+
+    scenario.until(PATIENCE, () -> !nextCheckup().equals(first));
+    assertThat(nextCheckup()).isAfter(first.plusSeconds(9));
+  }
+
+  @Test
+  void aWaitAfterAQuickStepPostponesTheCheckup() {
+    startNamed(flow -> {
+      book(flow, "first", "slow").await();
+      flow.signal(NAME).await();
+    });
+    Instant first = nextCheckup();
+
+    finishSlowTaskAfter(Duration.ofMillis(300), "name");
+    assertThat(nextCheckup()).isAfter(first.plus(Duration.ofDays(300)));
+  }
+
+  @Test
+  void aLaterEventBringsBackTheCancelledCheckupOfANamedRun() {
+    startNamed(flow -> book(flow, "pay", "slow").await());
+    cancelAllTimers();
+    partition(run -> run.cancelTask("pay"));
+    cluster.runFor(Duration.ofSeconds(2));
+
+    order(run -> run.name("ann"));
+    awaitLossOf("pay");
   }
 
   @Test
