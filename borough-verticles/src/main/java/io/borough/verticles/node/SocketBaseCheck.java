@@ -34,8 +34,8 @@ final class SocketBaseCheck {
   private SocketBaseCheck(BoroughOptions options, Vertx vertx, HostResolver names) {
     this.options = options;
     this.names = names;
-    this.members = resolved( // base cannot name an IPv6 address with a scope
-        BusAddresses.ofHazelcast(vertx).stream().filter(address -> HostAndPort.parse(address) != null).toList());
+    this.members = resolved(BusAddresses.ofHazelcast(vertx).stream()
+        .filter(address -> HostAndPort.parse(address) != null).toList()); // base cannot name an IPv6 scope
   }
 
   /**

@@ -25,6 +25,7 @@ public final class StepRow {
 
   private static final Pattern NAME = Pattern.compile("[^#\\p{Cc}\\p{Cs}]+");
 
+  /** What a step does. */
   public enum Kind { TASK, CALL, SLEEP, SIGNAL, COMMIT, CHILD, FIRST }
 
   /** Only a step with an effect can be uncertain, and only a termination cancels one. Only a task gives up. */
