@@ -35,22 +35,20 @@ final class Checkup {
   private Checkup() {}
 
   /**
-   * The timer of a checkup, as a turn sets it.
-   *
-   * @param set the time of that turn
+   * Returns whether the timer that a named run has set at its start serves for a checkup after a delay. That timer's
+   * time is known if the run has had nothing but work. It must be new, because an event also brings back a timer that
+   * somebody has cancelled.
    */
-  record Appointment(Instant set, Duration delay) {
-    /**
-     * Returns whether this timer can stay in the place of a later turn's. It must be new, because an event also
-     * brings back a timer that somebody has cancelled.
-     */
-    boolean servesFor(Appointment later) {
-      return isJustBefore(set, later.set) && isJustBefore(set.plus(delay), later.set.plus(later.delay));
-    }
+  static boolean keepsFirstTimer(Run<?, ?> run, Instant now, Duration delay) {
+    Instant started = run.row.started;
+    return run.row.named && isJustBefore(started, now)
+        && isJustBefore(started.plusMillis(FIRST_PAUSE_MS), now.plus(delay))
+        && run.steps.stream().anyMatch(step -> step.began.equals(started))
+        && run.steps.stream().allMatch(StepRow::hasEffect);
+  }
 
-    private static boolean isJustBefore(Instant time, Instant other) {
-      return !time.isAfter(other) && time.plus(EARLY).isAfter(other);
-    }
+  private static boolean isJustBefore(Instant time, Instant other) {
+    return !time.isAfter(other) && time.plus(EARLY).isAfter(other);
   }
 
   /**

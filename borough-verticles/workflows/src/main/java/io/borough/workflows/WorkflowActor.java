@@ -103,7 +103,6 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   // Null without a run. A turn that changes it also writes, so the actor is evicted if that turn has no effect.
   private transient Run<I, R> run;
-  private transient Checkup.Appointment checkup; // the last that this actor has set; null before the first
 
   /**
    * Declares the state and the versions of a workflow.
@@ -567,10 +566,9 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   /** Quick steps of a named run share one timer. A run that was blocked or is being undone may have another. */
   private void setCheckup(WorkflowState before, boolean hasLooked) {
-    Checkup.Appointment next = new Checkup.Appointment(now(), Checkup.delay(run, now(), hasLooked));
-    if (!run.row.named || before != WorkflowState.RUNNING || checkup == null || !checkup.servesFor(next)) {
-      turn().setNamedTimer(versionTimer(), next.delay());
-      checkup = next;
+    Duration delay = Checkup.delay(run, now(), hasLooked);
+    if (before != WorkflowState.RUNNING || !Checkup.keepsFirstTimer(run, now(), delay)) {
+      turn().setNamedTimer(versionTimer(), delay);
     }
   }
 
