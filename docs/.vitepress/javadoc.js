@@ -18,7 +18,7 @@ run('mvn', '-B', '-q', '-Pquick', '-pl', MODULES.join(), '-am', '-Dmaven.test.sk
 const sources = MODULES.map(module => join(ROOT, module, 'src/main/java'));
 const packages = sources.flatMap(folder => readdirSync(folder, { recursive: true }))
   .filter(file => file.endsWith('package-info.java')).map(file => dirname(file).replaceAll(sep, '.'))
-  .filter(name => !name.startsWith('io.borough.impl'));
+  .filter(name => !name.split('.').includes('impl'));
 
 rmSync(JAVADOC, { recursive: true, force: true });
 run(process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/javadoc') : 'javadoc',
