@@ -23,21 +23,11 @@ import org.junit.jupiter.api.Timeout;
 @ProcessTest
 @Tag("search")
 class DeterminismTest {
-  /** An open fault: two JVMs can give this seed different traces, and the cause is not known. */
-  private static final long DIVERGING = 22;
-
   /** {@link SeedSearchTest} recalls the runs of this JVM, so a build runs each of these seeds twice in all. */
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aSeedGivesTheSameTraceInAnotherJvm() throws ExecutionException, InterruptedException {
-    compare(SeedSearchTest.COVERING.stream().filter(seed -> seed != DIVERGING).toList());
-  }
-
-  @Test
-  @LongTest
-  @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void theDivergingSeedGivesTheSameTraceInAnotherJvm() throws ExecutionException, InterruptedException {
-    compare(List.of(DIVERGING));
+    compare(SeedSearchTest.COVERING);
   }
 
   @Test
