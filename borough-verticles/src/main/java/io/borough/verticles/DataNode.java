@@ -118,7 +118,7 @@ final class DataNode extends AbstractNode {
     this.handlers = new HandlerPool(client.ticker());
     this.registry = new DeploymentRegistry(client.ticker());
     this.gate = new SchemaGate(options, registry);
-    this.limit = RequestLimit.of(options, new MemoryPlan(client.ticker().environment().heapBytes()));
+    this.limit = RequestLimit.of(options, MemoryPlan.of(client.ticker()));
     this.patterns = new PatternHandlers(registry, client.ticker(), limit, client::isOpen, client::bus);
     this.deployer = new ApplicationDeployer(limit, given, client::vertx, client.handlerHost(), handlers, patterns,
         registry, gate);

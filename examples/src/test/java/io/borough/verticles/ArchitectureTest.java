@@ -235,6 +235,16 @@ class ArchitectureTest {
         "BackupTarget"); // it blocks until its threads have ended
   }
 
+  @Test
+  void simulatedCodeTakesTheSizeOfTheHeapFromItsTicker() {
+    simulatedCodeAvoids("java.lang.Runtime.maxMemory|.*\\.MemoryPlan.ofJvm|.*\\.ByteBudget.ofHeap",
+        "MemoryPlan", "HeapUse", "ByteBudget", "FrameMessenger", // for their users without a node
+        "Checks", // defaults of RocksDB's buffers, which are the same for every heap of 256 MiB or more
+        "UnreadItems", // one count for the JVM, whose bound no run reaches
+        "UnfinishedFrames", "HeapReserve", // the simulation has neither sockets nor HTTP
+        "MachineCheck", "NodeFigures"); // they report the real machine
+  }
+
   /** Checks that the code which the simulation runs leaves some members to its {@code Environment}. */
   private static void simulatedCodeAvoids(String members, String... exceptions) {
     String real = "Environment|RealMachine|NodeHome|EventLoopWatchdog|" + String.join("|", exceptions);

@@ -48,7 +48,7 @@ public final class TurnMetrics implements MetricSource {
   private final LongAdder waiting = new LongAdder();
   private final LongAdder activations = new LongAdder();
   private final DeadlockMetrics deadlocks = new DeadlockMetrics();
-  private final ValueCaches caches = new ValueCaches(MemoryPlan.ofJvm().actorCacheBytes());
+  private final ValueCaches caches;
   private final LatencyHistogram allLatencies = new LatencyHistogram();
   private final AtomicLong actors = new AtomicLong();
   private final Map<ActorEnd, LongAdder> ends = new EnumMap<>(ActorEnd.class);
@@ -77,7 +77,8 @@ public final class TurnMetrics implements MetricSource {
     this.methods = new MethodMeters(ticker);
     this.lastFailures = new LastFailures(ticker);
     this.idleMemory = new IdleMemory(ticker.environment());
-    this.activeMemory = new ActiveMemory(new MemoryPlan(ticker.environment().heapBytes()));
+    this.activeMemory = new ActiveMemory(MemoryPlan.of(ticker));
+    this.caches = new ValueCaches(MemoryPlan.of(ticker).actorCacheBytes());
     for (ActorEnd why : ActorEnd.values()) {
       ends.put(why, new LongAdder());
     }

@@ -247,7 +247,7 @@ public final class RaftVerticle extends VerticleBase implements ShardHost {
           new StuckReplicas(vertx, messenger, peers, server.elections(), workers,
               group -> shards.readsWait(group.groupId()), electionTimeoutMs),
           new LogKeeper(routes::ring, setup.keptLogBytes(), shards.space()::isNearlyFull, checkpointing),
-          new CopyKeeper(shards.space(), MemoryPlan.ofJvm()),
+          new CopyKeeper(shards.space(), MemoryPlan.of(setup.ticker())),
           new SpaceReclaimer(vertx, eventLoop, workers, shards.space(),
               group -> shards.fullDisks().includesFull(group.quorum()), options.getReclaimMs(), setup.ticker()));
     }

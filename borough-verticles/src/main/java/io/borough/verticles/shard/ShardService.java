@@ -183,7 +183,7 @@ public final class ShardService implements MetricSource {
     clocks = new VoterClocks(messenger, peers, setup.clock());
     replicas = new Replicas(logs, resources, setup, clocks, space, leadership, scheduler, eventLoop, new Events());
     ShardQueueLimit limit =
-        ShardQueueLimit.of(options.getMaxQueuedCommands(), new MemoryPlan(ticker.environment().heapBytes()));
+        ShardQueueLimit.of(options.getMaxQueuedCommands(), MemoryPlan.of(ticker));
     writes = new WriteHandler(setup, replicas, space, fullDisks, metrics, limit);
     reads = new ReadHandler(messenger, peers, replicas, setup.clock(), metrics, options.getMaxQueuedCommands(), limit,
         Math.max(200, electionTimeoutMs));

@@ -54,7 +54,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   /** Creates the objects that the stores of a node share. */
   public RocksStores(StorageOptions options, FeedOptions feed, Ticker ticker) {
     this(options, ticker, SessionTable.Bounds.USUAL,
-        new FeedServer(feed, MemoryPlan.ofJvm(), options.getMinFreeBytes(), ticker));
+        new FeedServer(feed, MemoryPlan.of(ticker), options.getMinFreeBytes(), ticker));
   }
 
   RocksStores(StorageOptions options, Ticker ticker, SessionTable.Bounds sessionBounds) {

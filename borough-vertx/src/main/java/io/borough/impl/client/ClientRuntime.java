@@ -120,7 +120,7 @@ public final class ClientRuntime {
       return Future.failedFuture(ErrorCode.INVALID_OPTION.failure("tracing: the node's Vert.x has no tracer. Put"
           + " vertx-opentelemetry on the class path, and build a Vert.x of the application's with its tracer"));
     }
-    ByteBudget budget = new ByteBudget(new MemoryPlan(ticker().environment().heapBytes()).budgetBytes());
+    ByteBudget budget = new ByteBudget(MemoryPlan.of(ticker()).budgetBytes());
     return FrameMessenger.open(vertx, carrier, clusterId, options.getStream(), budget, ticker())
         .compose(messenger -> Membership.open(vertx, messenger)
             .compose(membership -> RoutingTable.open(vertx, messenger, membership)

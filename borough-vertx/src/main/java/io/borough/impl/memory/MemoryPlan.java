@@ -1,5 +1,7 @@
 package io.borough.impl.memory;
 
+import io.borough.impl.async.Ticker;
+
 /**
  * Divides a node's heap, and the {@link ByteBudget} within it: each fraction stands here with its reason. The instance
  * methods are fractions of the heap; the static members are fractions of the budget.
@@ -56,7 +58,12 @@ public record MemoryPlan(long heapBytes) {
   /** The parts that uploads have in flight besides their first ones. They too only add speed. */
   public static final double BLOB_PARTS_SHARE = 0.0625;
 
-  /** Returns the plan for the heap of this JVM. */
+  /** Returns the plan for the heap of a node's environment, so that a simulated run is the same in any JVM. */
+  public static MemoryPlan of(Ticker ticker) {
+    return new MemoryPlan(ticker.environment().heapBytes());
+  }
+
+  /** Returns the plan for the heap of this JVM, for the parts that the simulation does not run. */
   public static MemoryPlan ofJvm() {
     return new MemoryPlan(Runtime.getRuntime().maxMemory());
   }

@@ -94,7 +94,7 @@ public final class ShardStateMachine extends GroupStateMachine {
     this.snapshotDue = snapshotDue;
     this.ticker = ticker;
     this.snapshotNanos = ticker.nanos();
-    this.schedule = new SnapshotSchedule(options.getSnapshotLogBytes(), MemoryPlan.ofJvm().heapBytes());
+    this.schedule = new SnapshotSchedule(options.getSnapshotLogBytes(), MemoryPlan.of(ticker).heapBytes());
     this.preserveLogEntries = options.getPreserveLogEntries();
     this.snapshotLogBytes = options.getSnapshotLogBytes();
     this.applier = new LogApplier(clock, listener);

@@ -5,7 +5,6 @@ import static io.borough.impl.invariant.Invariants.broken;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.OutboxChange.SetAside;
-import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxMessages.Batch;
 import io.borough.impl.message.OutboxMessages.Batches;
@@ -53,9 +52,8 @@ final class ShardOutbox implements TermDriver.Work {
   private final DelayedMessages delayed;
   private final ReleaseWindow releaseWindow = new ReleaseWindow();
   private final QueueSurvey survey;
-  private final long maxBytes =
-      Probes.limit("the bytes of open deliveries", MemoryPlan.ofJvm().deliveryBytes(), 4_000);
-  private long freeBytes = maxBytes;
+  private final long maxBytes;
+  private long freeBytes;
   private boolean reading;
 
   ShardOutbox(LedTerm led, RoutingTable routes, Courier courier, OutboxMetrics metrics, Executor eventLoop) {
@@ -63,6 +61,8 @@ final class ShardOutbox implements TermDriver.Work {
     this.routes = routes;
     this.courier = courier;
     this.metrics = metrics;
+    this.maxBytes = Probes.limit("the bytes of open deliveries", led.memory().deliveryBytes(), 4_000);
+    this.freeBytes = maxBytes;
     this.active = new ActiveQueues(routes::ring,
         Math.min(Probes.limit("the bytes of new messages in memory", TAIL_BYTES, 200), freeBytes / 4));
     this.sweep = new QueueSweep(led, active, this::proceed);

@@ -4,6 +4,7 @@ import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.command.Command;
 import io.borough.impl.invariant.OwnerThread;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
@@ -61,6 +62,10 @@ public final class LedTerm {
 
   long term() {
     return term;
+  }
+
+  public MemoryPlan memory() {
+    return MemoryPlan.of(messenger.ticker());
   }
 
   public ShardStore store() {

@@ -82,7 +82,7 @@ public final class TimerDriver {
    * @param pollMs the time between two calls of {@link #poll}
    */
   public TimerDriver(Scheduler timer, Services services, long pollMs, Ticker ticker) {
-    this(timer, services, pollMs, ticker, MemoryPlan.ofJvm());
+    this(timer, services, pollMs, ticker, MemoryPlan.of(ticker));
   }
 
   TimerDriver(Scheduler timer, Services services, long pollMs, Ticker ticker, MemoryPlan memory) {

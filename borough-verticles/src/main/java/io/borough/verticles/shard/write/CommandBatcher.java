@@ -117,7 +117,7 @@ public final class CommandBatcher {
     maxEntryCommands = options.getMaxEntryCommands();
     maxQueuedCommands = options.getMaxQueuedCommands();
     maxQueuedBytes = Math.min(options.getMaxQueuedBytes(),
-        Math.max(options.getMaxEntryBytes(), MemoryPlan.ofJvm().queuedWriteBytes()));
+        Math.max(options.getMaxEntryBytes(), MemoryPlan.of(ticker).queuedWriteBytes()));
     maxEntriesInFlight = options.getMaxEntriesInFlight();
     shares = new WriteShares(maxQueuedCommands, maxQueuedBytes);
     gates = new PartitionGates(shares, overlap::isNetworkSlow, this::hasUnappliedChange, ticker);

@@ -78,7 +78,7 @@ public final class FeedServer implements MetricSource {
 
   /** Returns a server without a history, for stores that no feed reads. */
   public static FeedServer withoutHistory(Ticker ticker) {
-    return new FeedServer(new FeedOptions().setWindowBytes(0), MemoryPlan.ofJvm(), 0, ticker);
+    return new FeedServer(new FeedOptions().setWindowBytes(0), MemoryPlan.of(ticker), 0, ticker);
   }
 
   public FeedWindows windows() {

@@ -76,7 +76,7 @@ public final class FrameMessenger implements Messenger {
     connections = new PeerConnections(vertx, carrier, busId, cluster, pending, options, budget, this::deliverAll);
     for (Service service : Service.values()) {
       String name = service.name().toLowerCase(Locale.ROOT);
-      inboxes.put(service, new ServiceInbox(vertx, "borough." + name + "." + busId));
+      inboxes.put(service, new ServiceInbox(vertx, "borough." + name + "." + busId, MemoryPlan.of(ticker)));
     }
   }
 

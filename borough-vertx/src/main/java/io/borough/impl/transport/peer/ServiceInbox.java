@@ -39,12 +39,13 @@ import java.util.concurrent.atomic.AtomicReference;
  * streams, and {@link #MAX_FROM_PEERS}.
  */
 final class ServiceInbox {
-  /** The waiting messages at which peers' requests are refused. */
-  static final int MAX_FROM_PEERS = (int) Math.min(65_536, MemoryPlan.ofJvm().waitingMessages());
+  /** The waiting messages at which peers' requests are refused. A small heap has fewer. */
+  static final int MAX_FROM_PEERS = 65_536;
 
   private static final int MAX_BATCH = 1_024; // then other tasks of the thread run
 
   private final Vertx vertx;
+  private final long maxFromPeers;
   private final String address;
   private final OwnMessages bus;
   private final Queue<Inbound<?>> waiting = new ConcurrentLinkedQueue<>();
@@ -54,8 +55,9 @@ final class ServiceInbox {
   private final Runnable wakeUp = this::announceNow;
   private volatile long deliveries; // written by the serving context
 
-  ServiceInbox(Vertx vertx, String address) {
+  ServiceInbox(Vertx vertx, String address, MemoryPlan memory) {
     this.vertx = vertx;
+    this.maxFromPeers = Math.min(MAX_FROM_PEERS, memory.waitingMessages());
     this.address = address;
     this.bus = OwnMessages.of(vertx);
   }
@@ -84,7 +86,7 @@ final class ServiceInbox {
   void add(Inbound<?> inbound) {
     if (serving.get() == null) {
       inbound.fail(notServed());
-    } else if (inbound.isOfRemoteCaller() && size.get() >= MAX_FROM_PEERS) {
+    } else if (inbound.isOfRemoteCaller() && size.get() >= maxFromPeers) {
       inbound.fail(ByteBudget.exhausted());
     } else {
       size.incrementAndGet();

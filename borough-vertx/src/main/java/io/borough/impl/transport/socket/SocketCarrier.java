@@ -60,7 +60,7 @@ public final class SocketCarrier implements Carrier {
 
   /** Makes a carrier; {@link #open} opens its port. */
   public SocketCarrier(Vertx vertx, SocketConfig config, Ticker ticker) {
-    this(vertx, config, MemoryPlan.ofJvm().heapBytes(), ticker);
+    this(vertx, config, MemoryPlan.of(ticker).heapBytes(), ticker);
   }
 
   /** Makes a carrier that admits as many clients as a heap of that size can hold. */

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RingMessages.BootstrapRequest;
 import io.borough.impl.message.Service;
@@ -44,7 +45,7 @@ class ServiceInboxTest {
   void makeInbox(Vertx vertx) {
     this.vertx = vertx;
     context = ((VertxInternal) vertx).createEventLoopContext();
-    inbox = new ServiceInbox(vertx, "part");
+    inbox = new ServiceInbox(vertx, "part", MemoryPlan.ofJvm());
   }
 
   private void open(Handler<List<Inbound<?>>> handler) {
