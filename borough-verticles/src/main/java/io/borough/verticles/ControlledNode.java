@@ -40,7 +40,7 @@ public final class ControlledNode {
 
   /** Returns the names of the cluster's schedules whose times the node has yet to write. */
   public List<String> undeclaredSchedules() {
-    return node.registry().schedules().undeclared();
+    return node.schedules().undeclared();
   }
 
   public RaftControl raft() {

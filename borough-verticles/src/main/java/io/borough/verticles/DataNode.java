@@ -32,18 +32,24 @@ import io.borough.impl.topology.OwnPartitions;
 import io.borough.info.Health;
 import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
-import io.borough.verticles.actor.admission.RequestLimit;
-import io.borough.verticles.attempt.TaskInterface;
+import io.borough.verticles.admission.RequestLimit;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.PatternHandlers;
+import io.borough.verticles.handler.actor.ViewSourceCheck;
+import io.borough.verticles.handler.timer.ScheduleRegistry;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.net.HostResolver;
+import io.borough.verticles.node.ApplicationDeployer;
+import io.borough.verticles.node.LeaveRequester;
+import io.borough.verticles.node.LoneJoin;
 import io.borough.verticles.node.Machine;
 import io.borough.verticles.node.NodeBootstrap;
 import io.borough.verticles.node.NodeEvents;
 import io.borough.verticles.node.RealMachine;
+import io.borough.verticles.node.SharedDeployments;
 import io.borough.verticles.schema.SchemaGate;
+import io.borough.verticles.statemachine.task.TaskInterface;
 import io.borough.verticles.storage.DataCheck;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -74,6 +80,8 @@ final class DataNode extends AbstractNode {
   private final RequestLimit limit;
   private final HandlerPool handlers;
   private final DeploymentRegistry registry;
+  private final ScheduleRegistry schedules;
+  private final ViewSourceCheck viewSources;
   private final PatternHandlers patterns;
   private final SchemaGate gate;
   private final ApplicationDeployer deployer;
@@ -117,9 +125,12 @@ final class DataNode extends AbstractNode {
     this.machine = machine;
     this.handlers = new HandlerPool(client.ticker());
     this.registry = new DeploymentRegistry(client.ticker());
+    this.schedules = new ScheduleRegistry(registry);
+    this.viewSources = new ViewSourceCheck(registry);
     this.gate = new SchemaGate(options, registry);
     this.limit = RequestLimit.of(options, MemoryPlan.of(client.ticker()));
-    this.patterns = new PatternHandlers(registry, client.ticker(), limit, client::isOpen, client::bus);
+    this.patterns = new PatternHandlers(registry, client.ticker(), limit, client::isOpen,
+        partitions -> client.bus().awaitSends(partitions));
     this.deployer = new ApplicationDeployer(limit, given, client::vertx, client.handlerHost(), handlers, patterns,
         registry, gate);
     this.life = new NodeLifecycle(() -> bootstrap(Future::succeededFuture));
@@ -134,13 +145,17 @@ final class DataNode extends AbstractNode {
       return deployments.get();
     };
     parts = new NodeBootstrap(options, given, machine, client,
-        new NodeBootstrap.Application(handlers, limit, registry, gate, withHandlers),
+        new NodeBootstrap.Application(handlers, limit, registry, schedules, gate, withHandlers),
         new NodeEvents(id -> nodeId = id, this::left, this::stop, this::report));
     return parts;
   }
 
   NodeBootstrap parts() {
     return parts;
+  }
+
+  ScheduleRegistry schedules() {
+    return schedules;
   }
 
   DeploymentRegistry registry() {
@@ -292,7 +307,7 @@ final class DataNode extends AbstractNode {
       String views = OwnPartitions.VIEWS.prefix();
       return partition.equals(OwnPartitions.SCHEMAS.prefix()) || partition.equals(views)
           || keptViews().stream().anyMatch(name -> partition.equals(views + name))
-          || registry.schedules().owns(partition);
+          || schedules.owns(partition);
     }
 
     @Override
@@ -382,7 +397,7 @@ final class DataNode extends AbstractNode {
   @Override
   public View view(String name, int version, String partitions, ViewFunction function) {
     View view = super.view(name, version, partitions, function);
-    registry.viewSources().add(name, partitions, function);
+    viewSources.add(name, partitions, function);
     return view;
   }
 
@@ -446,7 +461,7 @@ final class DataNode extends AbstractNode {
   public Borough schedule(String name, Cron cron, TaskOptions taskOptions,
       Function<Task, ? extends Future<?>> function) {
     JsonObject settings = JsonObject.of("cron", String.valueOf(cron), "task", settingsOf(taskOptions));
-    return registerOnce(name, function, settings, () -> registry.schedules().add(name, cron, taskOptions, function));
+    return registerOnce(name, function, settings, () -> schedules.add(name, cron, taskOptions, function));
   }
 
   private static JsonObject settingsOf(TaskOptions taskOptions) {

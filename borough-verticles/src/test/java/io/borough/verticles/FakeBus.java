@@ -2,11 +2,11 @@ package io.borough.verticles;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.message.MessageType;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.transport.MessageType;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireReader;

@@ -2,7 +2,7 @@ package io.borough.verticles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.message.MessageType;
+import io.borough.impl.transport.MessageType;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 
 @UnitTest
 class MessageHandlersTest {
-  private static final Pattern HANDLER = Pattern.compile("\\.on\\((\\w+)\\.class,");
+  private static final Pattern HANDLER = Pattern.compile("\\.(?:on|onForwarded|add\\w*)\\((\\w+)\\.class,");
+  /** The shard takes every read, and the storage needs a row for all but these. */
+  private static final Set<MessageType> ANSWERED_BY_BARRIER =
+      Set.of(MessageType.CONFIRM_READS, MessageType.CLOCK_LAG_REQUEST);
 
   /** A message that no table has fails with UNSUPPORTED wherever it is sent. */
   @Test
@@ -32,6 +35,7 @@ class MessageHandlersTest {
       }
     }
     assertThat(Stream.of(MessageType.values()).filter(type -> type.service() != null)
+        .filter(type -> !ANSWERED_BY_BARRIER.contains(type))
         .map(MessageHandlersTest::className).collect(Collectors.toSet())).isSubsetOf(handled);
   }
 

@@ -119,11 +119,11 @@ class InternalsDocTest {
   @CsvSource({
       "Chain, verticles.backup impl.security",
       "Lease, cluster",
-      "Mark, impl.command.Outbox impl.message.Outbox verticles.shard.outbox",
+      "Mark, impl.command.Outbox impl.command.outbox impl.message.outbox verticles.shard.outbox",
       "Lane, impl.transport",
       "View, View impl.spi.RangedView impl.view info.View verticles.bench.BenchView verticles.cli.data.View"
-          + " verticles.erasure verticles.gateway.route.View verticles.gateway.syntax.View verticles.handler.View"
-          + " verticles.node.View verticles.status.UnkeptViews"})
+          + " verticles.erasure verticles.gateway.route.View verticles.gateway.syntax.View verticles.handler.actor.View"
+          + " verticles.node.figures.View verticles.status.UnkeptViews"})
   void aReservedWordNamesOnlyClassesOfItsSubject(String word, String prefixes) {
     Pattern hasWord = Pattern.compile(word + "s?(?![a-z])");
     assertThat(PRODUCT_TYPES).contains("impl.command.OutboxChange.SetMark");

@@ -36,7 +36,10 @@ import io.borough.verticles.backup.ErasureLedger;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.cli.BoroughCommand;
 import io.vertx.core.VerticleBase;
+import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
@@ -59,6 +62,28 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
   private static final String[] TOOLS = {"..cli..", "..bench..", "..offline..", "io.borough.junit5"};
 
+  /** The packages of the core, without those sub-packages that belong to features. */
+  private static final String CORE = "io\\.borough\\.("
+      + "verticles\\.(ring|planner|placement|raft|shard|entry|statemachine|storage|handler|admission|bus|net)"
+      + "|impl\\.(transport|stream|flow|payload|membership|message|command|topology|wire"
+      + "|client\\.(routing|call|request|scan|write)))\\..*";
+
+  /** A feature has the same name wherever it has a package. */
+  private static final String FEATURES = "io\\.borough\\.(.*\\.)?(timer|outbox|task|feed|backup|erasure|actor|service"
+      + "|recording|view|schema|blob|export|inventory|stopped|sweep|admin|client\\.bus|http|gateway|status|workflows"
+      + "|cluster)\\..*";
+
+  /** The classes of the core that name features. */
+  private static final List<String> HUBS = List.of(
+      "MessageType", "LogEntry", "EntryCodec", "KeyLayout", // the formats
+      "EntryApplier", "CommandApplier", "ExpiryIndex", "AddedTimers", // every replica applies every kind of record
+      "DelayCheck", "DirectWriteCheck", // the leader checks every kind of mutation
+      "ShardStore", "RocksStore", "StoreMemory", // one store has the records of all features
+      "RocksStores", "ShardFeatures", "LagMetrics", // they list the features that add rows
+      "RingRequests", // the ring records backups
+      "RequestDispatcherVerticle", "DeploymentRegistry", "Deployment", // a pattern has handlers or actors
+      "ClientState", "PartitionCalls", "BatchClient"); // they carry out the API
+
   private static JavaClasses classes;
 
   @BeforeAll
@@ -69,6 +94,30 @@ class ArchitectureTest {
     assertThat(classes.size()).as("the modules are on the class path").isGreaterThan(150);
     assertThat(List.of(Borough.class, OwnVertx.class, BoroughCommand.class, BoroughTest.class))
         .as("a class of each module").allMatch(classes::contain);
+  }
+
+  /** The core can be read alone. A feature adds its rows through {@code ShardFeature} and {@code QueryTable}. */
+  @Test
+  void theCoreNamesNoFeatureExceptInItsHubs() {
+    Predicate<JavaClass> isOfFeature = type -> type.getName().matches(FEATURES);
+    assertThat(classes.stream().filter(type -> type.getName().matches(CORE)).filter(isOfFeature.negate())
+        .filter(type -> type.getDirectDependenciesFromSelf().stream()
+            .map(use -> use.getTargetClass().getBaseComponentType()).distinct().anyMatch(isOfFeature))
+        .map(type -> topLevelName(type).replaceFirst(".*\\.", "")).distinct())
+        .containsExactlyInAnyOrderElementsOf(HUBS);
+  }
+
+  @Test
+  void theTopLevelOfTheNodeSaysWhichPackagesAreTheCore() throws IOException {
+    Path node = Path.of("../borough-verticles/src/main/java/io/borough/verticles");
+    String[] parts = Files.readString(node.resolve("package-info.java")).split("<h2>");
+    try (Stream<Path> files = Files.list(node)) {
+      for (Path folder : files.filter(Files::isDirectory).toList()) {
+        String name = "io.borough.verticles." + folder.getFileName() + ".";
+        assertThat(parts[name.matches(CORE) ? 1 : name.matches(FEATURES) ? 2 : 3])
+            .contains("{@code " + folder.getFileName() + "}");
+      }
+    }
   }
 
   /**
@@ -89,11 +138,12 @@ class ArchitectureTest {
 
   /**
    * Returns the packages right below {@code io.borough.verticles} in or below which a node has a verticle. The actors'
-   * engine is among them, because it is a part of the handlers' verticles.
+   * engine is among them, because it is a part of the handlers' verticles. The package that assembles them is not.
    */
   private static List<String> verticlePackages() {
     return classes.that(assignableTo(VerticleBase.class).and(resideInAPackage("io.borough.verticles.*.."))
-            .and(not(resideInAnyPackage(TOOLS))).or(resideInAPackage("io.borough.verticles.actor")))
+            .and(not(resideInAnyPackage(TOOLS))).and(not(resideInAPackage("io.borough.verticles.node..")))
+            .or(resideInAPackage("io.borough.verticles.actor")))
         .stream().map(verticle -> verticle.getPackageName().split("\\.")[3]).distinct().toList();
   }
 
@@ -319,7 +369,7 @@ class ArchitectureTest {
         .filteredOn(name -> !name.startsWith("impl.invariant.")) // either jar may assert
         .containsExactlyInAnyOrder(
             "impl.async.Strands", "impl.async.SharedThread", // users open io.vertx.core.impl to this jar's module only
-            "impl.message.ChangeWriter", // it shares a private format with ChangeReader
+            "feed.ChangeWriter", // it shares a private format with ChangeReader
             "impl.http.StateResponse", // it shares the private framing of feeds
             "impl.view.ErasedRows"); // it shares the private layout of views
   }
@@ -469,7 +519,7 @@ class ArchitectureTest {
         .check(classes);
     classes().that().resideInAPackage("io.borough.verticles.entry")
         .should().onlyDependOnClassesThat(resideOutsideOfPackage("io.borough..").or(resideInAnyPackage(
-            "..verticles.entry", "..impl.command", "..impl.wire", "..impl.topology", "io.borough.error")))
+            "..verticles.entry", "..impl.command..", "..impl.wire", "..impl.topology", "io.borough.error")))
         .check(classes);
   }
 
@@ -489,14 +539,17 @@ class ArchitectureTest {
   @Test
   void thePackagesOfEachPartImportDownwards() {
     assertOrder("verticles.raft", "", ".monitor", ".group", ".server", ".peer", ".folder");
-    assertOrder("verticles.shard", "", ".monitor", ".outbox", ".task", ".term", ".replica", ".write", ".time", ".read");
+    assertOrder("verticles.shard", "", ".monitor", ".backup", ".erasure", ".timer", ".outbox", ".task", ".term",
+        ".replica", ".write", ".time", ".read");
     assertOrder("verticles", ".handler", ".actor", ".actor.version", ".actor.data", ".actor.queue", ".actor.reply",
-        ".actor.deadlock", ".actor.memory", ".actor.admission");
-    assertOrder("verticles.storage", "", ".apply", ".feed", ".history", ".compaction", ".rocks", ".format");
+        ".actor.deadlock", ".actor.memory", ".admission");
+    assertOrder("verticles.storage", ".stopped", "", ".apply", ".inventory", ".erasure", ".task", ".outbox", ".timer",
+        ".batch", ".feed", ".feed.history", ".query", ".compaction", ".rocks", ".format");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");
     assertOrder("impl", ".node", ".client", ".client.admin", ".client.sweep", ".client.partition", ".client.export",
-        ".client.call", ".client.feed", ".client.scan", ".client.request", ".client.routing", ".client.service");
+        ".client.blob", ".client.write", ".client.timer", ".client.outbox", ".client.task", ".client.call",
+        ".client.feed", ".client.scan", ".client.request", ".client.routing", ".client.service");
     assertOrder("verticles.cli", "", ".data", ".offline", ".operator", ".node", ".http", ".shell");
     assertOrder("impl", ".transport.peer", ".transport.bus", ".transport.socket", ".transport.frame", ".transport",
         ".memory", ".async");
@@ -523,7 +576,7 @@ class ArchitectureTest {
   /** Each of these classes can be read without those that call it. A nested class counts as its outer one. */
   @Test
   void theClassesOfTheClientAndOfTheHandlersFormNoCycles() {
-    Pattern names = Pattern.compile("io\\.borough\\.(impl\\.client|verticles\\.(handler|actor|attempt))\\..*");
+    Pattern names = Pattern.compile("io\\.borough\\.(impl\\.client|verticles\\.(handler|actor|admission))\\..*");
     assertNoCycles("the classes of the client and of the handlers",
         type -> names.matcher(type.getName()).matches() ? type.getName().split("\\$")[0] : null);
   }

@@ -3,14 +3,14 @@ package io.borough.junit5;
 import io.borough.Borough;
 import io.borough.OutboxMessage;
 import io.borough.OutboxSummary;
-import io.borough.impl.message.StorageMessages.DueTimer;
-import io.borough.impl.message.StorageMessages.DueTimers;
-import io.borough.impl.message.StorageMessages.DueTimersRequest;
-import io.borough.impl.message.TaskMessages;
-import io.borough.impl.message.TaskMessages.DueTasks;
-import io.borough.impl.message.TaskMessages.DueTasksRequest;
-import io.borough.impl.message.TaskMessages.StoredTask;
-import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.impl.message.task.TaskMessages;
+import io.borough.impl.message.task.TaskMessages.DueTasks;
+import io.borough.impl.message.task.TaskMessages.DueTasksRequest;
+import io.borough.impl.message.task.TaskMessages.StoredTask;
+import io.borough.impl.message.task.TaskMessages.TaskPosition;
+import io.borough.impl.message.timer.TimerMessages.DueTimer;
+import io.borough.impl.message.timer.TimerMessages.DueTimers;
+import io.borough.impl.message.timer.TimerMessages.DueTimersRequest;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
@@ -149,7 +149,7 @@ final class Backlog {
       left.add("shard " + leader.shard().shard() + " does not know its part of the ring");
     }
     Map<String, TaskLoad> loads =
-        waiter.result("asking " + leader.node() + " for its tasks", leader.node().controlled().raft().taskLoads());
+        waiter.result("asking " + leader.node() + " for its tasks", leader.node().controlled().raft().features().taskLoads());
     for (String queue : leader.shard().store().taskTotals().keySet()) {
       TaskLoad load = loads.getOrDefault(queue, TaskLoad.NONE);
       if (!awaitsRetries && isRestrained(new Restrained(leader.node(), queue), load)) {

@@ -18,7 +18,7 @@ import io.borough.info.ScheduleInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.handler.DeploymentRegistry;
-import io.borough.verticles.handler.ScheduleRegistry;
+import io.borough.verticles.handler.timer.ScheduleRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -261,7 +261,7 @@ class ClusterSchedulesTest {
   void theTimesAreStoredWhenTheFeatureLevelHasRisen(Borough borough, BoroughCluster cluster) {
     AtomicInteger level = new AtomicInteger(Feature.SCHEDULES.level() - 1);
     AtomicInteger attempts = new AtomicInteger();
-    ScheduleRegistry schedules = new DeploymentRegistry(Ticker.SYSTEM).schedules();
+    ScheduleRegistry schedules = new ScheduleRegistry(new DeploymentRegistry(Ticker.SYSTEM));
     schedules.add("job", dailyFrom(inHours(cluster, 12)), new TaskOptions(), this::note);
     schedules.open(new ScheduleRegistry.Host(cluster.node(0).controlled().borough().cluster(), () -> {
       attempts.incrementAndGet();

@@ -2,7 +2,6 @@ package io.borough.impl.transport;
 
 import io.borough.error.BoroughException;
 import io.borough.impl.command.WriteId;
-import io.borough.impl.message.MessageType;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;

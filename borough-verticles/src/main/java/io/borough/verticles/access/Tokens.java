@@ -2,7 +2,6 @@ package io.borough.verticles.access;
 
 import io.borough.impl.text.TextFiles;
 import io.borough.verticles.io.PrivateFiles;
-import io.borough.verticles.settings.SettingsJson;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

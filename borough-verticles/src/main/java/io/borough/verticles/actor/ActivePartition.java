@@ -19,7 +19,7 @@ import io.borough.verticles.actor.queue.RequestQueue;
 import io.borough.verticles.actor.queue.RequestSlots;
 import io.borough.verticles.actor.queue.TakenRequests;
 import io.borough.verticles.actor.queue.TurnRequest;
-import io.borough.verticles.actor.reply.ReplyForecast;
+import io.borough.verticles.admission.ReplyForecast;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Consumer;

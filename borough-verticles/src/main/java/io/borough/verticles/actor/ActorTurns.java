@@ -10,7 +10,7 @@ import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Strands;
-import io.borough.impl.client.request.StoredVersion;
+import io.borough.impl.client.sweep.StoredVersion;
 import io.borough.impl.command.Command.Mutation.StoreReply;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerReply;

@@ -7,7 +7,7 @@ import io.borough.error.Failures;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Strands;
-import io.borough.impl.client.request.StoredVersion;
+import io.borough.impl.client.sweep.StoredVersion;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.RaftMessages.WriteReply;

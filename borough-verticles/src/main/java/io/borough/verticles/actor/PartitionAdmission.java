@@ -1,10 +1,10 @@
 package io.borough.verticles.actor;
 
 import io.borough.error.BoroughException;
-import io.borough.verticles.actor.admission.CallScheduler;
-import io.borough.verticles.actor.admission.QueuePace;
 import io.borough.verticles.actor.queue.RequestQueue;
 import io.borough.verticles.actor.queue.TurnRequest;
+import io.borough.verticles.admission.CallScheduler;
+import io.borough.verticles.admission.QueuePace;
 
 /**
  * Admits the requests of one partition by time, and stands for the partition in the lines of its runner's schedulers.

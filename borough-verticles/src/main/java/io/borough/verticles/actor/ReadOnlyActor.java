@@ -4,7 +4,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.PartitionActor;
 import io.borough.impl.async.Strands;
-import io.borough.impl.client.partition.Overlay;
+import io.borough.impl.client.write.Overlay;
 import io.borough.verticles.actor.ActorFate.Outcome;
 import io.borough.verticles.actor.ActorFate.Work;
 import io.borough.verticles.actor.data.ReadableData;

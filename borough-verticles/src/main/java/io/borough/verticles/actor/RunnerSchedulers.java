@@ -1,8 +1,8 @@
 package io.borough.verticles.actor;
 
 import io.borough.impl.async.Ticker;
-import io.borough.verticles.actor.admission.CallScheduler;
 import io.borough.verticles.actor.queue.TurnRequest;
+import io.borough.verticles.admission.CallScheduler;
 import io.vertx.core.Context;
 import java.util.function.Consumer;
 

@@ -6,7 +6,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.logging.EscapingLogger;

@@ -2,8 +2,8 @@ package io.borough.verticles.backup;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.routing.RoutingTable;
-import io.borough.impl.message.BackupMessages.BackupFile;
-import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.Checkpointed;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;

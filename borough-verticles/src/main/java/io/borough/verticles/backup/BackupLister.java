@@ -1,6 +1,6 @@
 package io.borough.verticles.backup;
 
-import io.borough.impl.message.BackupMessages.BackupList;
+import io.borough.impl.message.backup.BackupMessages.BackupList;
 import io.borough.info.BackupInfo;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;

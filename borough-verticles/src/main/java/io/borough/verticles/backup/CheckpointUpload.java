@@ -2,8 +2,8 @@ package io.borough.verticles.backup;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.message.BackupMessages.BackupFile;
-import io.borough.impl.message.BackupMessages.UploadState;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.UploadState;
 import io.borough.impl.stream.Digests;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupId;

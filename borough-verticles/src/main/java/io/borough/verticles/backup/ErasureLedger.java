@@ -2,8 +2,8 @@ package io.borough.verticles.backup;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.command.CompleteErasure;
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.CompleteErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;

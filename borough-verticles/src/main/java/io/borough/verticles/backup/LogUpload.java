@@ -1,7 +1,7 @@
 package io.borough.verticles.backup;
 
-import io.borough.impl.message.BackupMessages.BackupFile;
-import io.borough.impl.message.BackupMessages.CutShard;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.CutShard;
 import io.borough.verticles.backup.store.LogFile;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.LogEntries;

@@ -2,9 +2,9 @@ package io.borough.verticles.entry;
 
 import io.borough.error.RejectedException;
 import io.borough.impl.command.EncodedCommand;
-import io.borough.impl.command.ErasureStep;
-import io.borough.impl.command.MessageHold;
-import io.borough.impl.command.OutboxSweep;
+import io.borough.impl.command.erasure.ErasureStep;
+import io.borough.impl.command.outbox.MessageHold;
+import io.borough.impl.command.outbox.OutboxSweep;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.RingSplit;

@@ -3,7 +3,7 @@ package io.borough.verticles.erasure;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.routing.RoutingTable;
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;

@@ -1,6 +1,6 @@
 package io.borough.verticles.erasure;
 
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.topology.RingShard;
 import java.util.EnumMap;
 import java.util.EnumSet;

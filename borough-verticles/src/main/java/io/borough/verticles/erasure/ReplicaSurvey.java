@@ -1,11 +1,11 @@
 package io.borough.verticles.erasure;
 
 import io.borough.error.Failures;
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
-import io.borough.impl.message.PurgeMessages.PurgeRequest;
-import io.borough.impl.message.PurgeMessages.PurgeState;
 import io.borough.impl.message.PurgeReason;
+import io.borough.impl.message.erasure.PurgeMessages.PurgeRequest;
+import io.borough.impl.message.erasure.PurgeMessages.PurgeState;
 import io.borough.impl.topology.Activity;
 import io.borough.impl.topology.Job;
 import io.borough.impl.topology.NodeId;

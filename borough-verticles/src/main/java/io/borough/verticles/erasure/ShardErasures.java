@@ -2,11 +2,11 @@ package io.borough.verticles.erasure;
 
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.command.ErasureStep;
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.ErasureStep;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.message.Ack;
-import io.borough.impl.message.ErasureMessages.LogErasureStep;
-import io.borough.impl.message.ErasureMessages.LogSearchArc;
+import io.borough.impl.message.erasure.ErasureMessages.LogErasureStep;
+import io.borough.impl.message.erasure.ErasureMessages.LogSearchArc;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.ErasureLedger;

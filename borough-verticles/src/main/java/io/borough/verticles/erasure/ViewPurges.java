@@ -1,7 +1,7 @@
 package io.borough.verticles.erasure;
 
 import io.borough.impl.client.admin.ErasureClient;
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.info.ErasureInfo;
 import io.borough.verticles.chore.Chore;
 import io.borough.verticles.erasure.ErasurePlan.ViewStage;

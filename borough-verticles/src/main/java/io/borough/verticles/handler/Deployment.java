@@ -57,7 +57,7 @@ public sealed interface Deployment {
     private volatile boolean held;
     private volatile ActorSchema schema;
 
-    Actors(String pattern, Supplier<? extends PartitionActor> actor, int instances) {
+    public Actors(String pattern, Supplier<? extends PartitionActor> actor, int instances) {
       this.pattern = pattern;
       this.actor = actor;
       this.instances = instances;
@@ -74,11 +74,11 @@ public sealed interface Deployment {
     }
 
     /** Returns the values and tables of the first actor, or null before there was one. */
-    List<String> declarations() {
+    public List<String> declarations() {
       return declarations;
     }
 
-    void setDeclarations(List<String> declared) {
+    public void setDeclarations(List<String> declared) {
       declarations = declared;
     }
 
@@ -133,15 +133,15 @@ public sealed interface Deployment {
     }
 
     /** Returns whether the actors wait for the check of their schema, and take no requests. */
-    boolean isHeld() {
+    public boolean isHeld() {
       return held;
     }
 
-    void setHeld(boolean held) {
+    public void setHeld(boolean held) {
       this.held = held;
     }
 
-    void add(TurnRunner runner, Context itsContext) {
+    public void add(TurnRunner runner, Context itsContext) {
       context = itsContext;
       runners.add(runner);
     }

@@ -32,6 +32,7 @@ import io.borough.verticles.actor.data.SendRules;
 import io.borough.verticles.handler.Deployment.Actors;
 import io.borough.verticles.handler.Deployment.Functions;
 import io.borough.verticles.handler.Deployment.Handlers;
+import io.borough.verticles.handler.task.TaskRegistry;
 import io.borough.verticles.metrics.MethodMeters;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -39,6 +40,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,13 +60,12 @@ public final class DeploymentRegistry {
 
   private final TurnMetrics metrics;
   private final TaskRegistry tasks = new TaskRegistry(name -> metrics().methods().ofTasks(name));
-  private final ScheduleRegistry schedules = new ScheduleRegistry(tasks, this::add, this::remove);
   private final Map<String, Deployment> deployments = new ConcurrentSkipListMap<>();
-  private final ViewSourceCheck viewSources = new ViewSourceCheck(deployments);
   private final Functions missing = new Functions("", Missing::new, false);
   private volatile Listener listener = (turns, handlers, versions) -> { };
   private final Ticker ticker;
   private volatile UnaryOperator<Supplier<? extends PartitionActor>> wrapper = UnaryOperator.identity();
+  private volatile Function<Actors, Supplier<? extends PartitionActor>> watcher = Actors::actor;
   private volatile Collection<TurnRunner> functionRunners = List.of();
   private volatile long changedNanos;
   private volatile Long undeployedNanos; // null until a handler with its own pattern is undeployed
@@ -192,7 +193,8 @@ public final class DeploymentRegistry {
     metrics.methods().ofTurns(pattern, MethodMeters.NO_METHOD, Kind.REQUEST);
   }
 
-  private <D extends Deployment> D add(D deployment) {
+  /** Reserves the pattern of a deployment, as {@link #addActors} does. */
+  public <D extends Deployment> D add(D deployment) {
     String pattern = deployment.pattern();
     if (!NamePattern.isValid(pattern)) {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern
@@ -297,6 +299,16 @@ public final class DeploymentRegistry {
     wrapper = next;
   }
 
+  /** Sets what supplies the actors of later deployments, in order to look at them. */
+  public void watchActors(Function<Actors, Supplier<? extends PartitionActor>> next) {
+    watcher = next;
+  }
+
+  /** Returns the supplier of a deployment's actors. */
+  public Supplier<? extends PartitionActor> supplierOf(Actors actors) {
+    return wrapped(watcher.apply(actors));
+  }
+
   /** Returns the actors that run in place of an application's, which are the same ones outside of tests. */
   Supplier<? extends PartitionActor> wrapped(Supplier<? extends PartitionActor> actors) {
     return wrapper.apply(actors);
@@ -320,7 +332,7 @@ public final class DeploymentRegistry {
   }
 
   /** Announces the version of actors that have started. */
-  void setVersion(Actors actors, int version) {
+  public void setVersion(Actors actors, int version) {
     if (actors.version() != version) {
       actors.setVersion(version);
       notifyListener();
@@ -339,18 +351,13 @@ public final class DeploymentRegistry {
   }
 
   /** Returns whether a deployment may begin a turn of a partition: another may have got it while requests waited. */
-  boolean serves(Deployment deployment, String partition) {
+  public boolean serves(Deployment deployment, String partition) {
     return deployment == missing || deployment == find(partition);
   }
 
-  /** Returns the check of this node's views against its actors. */
-  public ViewSourceCheck viewSources() {
-    return viewSources;
-  }
-
-  /** Returns the values and tables of this node's actors. */
-  public DeclaredStates declaredStates() {
-    return new DeclaredStates(deployments);
+  /** Returns a live view of the deployments, by their patterns. */
+  public Map<String, Deployment> all() {
+    return Collections.unmodifiableMap(deployments);
   }
 
   /** Returns the functions of durable tasks. */
@@ -358,13 +365,8 @@ public final class DeploymentRegistry {
     return tasks;
   }
 
-  /** Returns the schedules of the cluster that this node has. */
-  public ScheduleRegistry schedules() {
-    return schedules;
-  }
-
   /** Returns what the turns of actors with these options must keep to. */
-  SendRules rulesOf(ActorOptions options) {
+  public SendRules rulesOf(ActorOptions options) {
     return new SendRules(options.getMaxOutbox(), options.getMaxTasks(), tasks::storedNameOfUntyped, tasks::nameOf,
         tasks::interfaceOf, this::methodsOf, this::isForOtherCode,
         (partition, origin, context) -> oldForms.of(partition, origin, context));

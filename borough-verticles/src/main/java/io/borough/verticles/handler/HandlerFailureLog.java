@@ -2,7 +2,7 @@ package io.borough.verticles.handler;
 
 import io.borough.error.BoroughException;
 import io.borough.impl.text.LogLimiter;
-import io.borough.verticles.actor.reply.Refusals;
+import io.borough.verticles.admission.Refusals;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;

@@ -5,7 +5,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.node.DeployedHandlers;
 import io.borough.impl.node.HandlerAttachment;
-import io.borough.verticles.actor.admission.RequestLimit;
+import io.borough.verticles.admission.RequestLimit;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 

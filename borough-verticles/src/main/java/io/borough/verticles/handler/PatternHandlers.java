@@ -7,10 +7,9 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.node.DeployedHandlers;
 import io.borough.impl.topology.NamePattern;
-import io.borough.verticles.actor.admission.RequestLimit;
+import io.borough.verticles.admission.RequestLimit;
 import io.borough.verticles.handler.Deployment.Handlers;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
@@ -20,8 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 
 /**
@@ -38,7 +38,7 @@ public final class PatternHandlers implements DeployedHandlers.Node {
   private final Ticker ticker;
   private final RequestLimit limit;
   private final BooleanSupplier isRunning;
-  private final Supplier<NodeBus> bus;
+  private final Function<Predicate<String>, Future<Void>> sends;
   private final List<Member> members = new ArrayList<>(); // guarded by this
 
   /**
@@ -46,15 +46,15 @@ public final class PatternHandlers implements DeployedHandlers.Node {
    *
    * @param limit of an instance's requests
    * @param isRunning whether the node can still send a reply
-   * @param bus throws while the node does not run
+   * @param sends awaits the event bus's sends to the partitions that match; throws while the node does not run
    */
   public PatternHandlers(DeploymentRegistry registry, Ticker ticker, RequestLimit limit, BooleanSupplier isRunning,
-      Supplier<NodeBus> bus) {
+      Function<Predicate<String>, Future<Void>> sends) {
     this.registry = registry;
     this.ticker = ticker;
     this.limit = limit;
     this.isRunning = isRunning;
-    this.bus = bus;
+    this.sends = sends;
   }
 
   @Override
@@ -122,7 +122,7 @@ public final class PatternHandlers implements DeployedHandlers.Node {
     /** The sends that wait in this node's queues would find no handler, and nobody could repeat them. */
     private Future<Void> awaitSends() {
       List<String> own = List.of(deployment.pattern());
-      return takesRequests() ? bus.get().awaitSends(partition -> NamePattern.longest(own, partition) != null)
+      return takesRequests() ? sends.apply(partition -> NamePattern.longest(own, partition) != null)
           : Future.succeededFuture();
     }
 

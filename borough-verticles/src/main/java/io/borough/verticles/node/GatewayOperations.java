@@ -24,6 +24,7 @@ import io.borough.options.RequestOptions;
 import io.borough.verticles.bus.BusAddresses;
 import io.borough.verticles.gateway.route.GatewayNode;
 import io.borough.verticles.handler.DeploymentRegistry;
+import io.borough.verticles.handler.actor.DeclaredStates;
 import io.borough.verticles.metrics.HttpLoad;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.ring.RingVerticle;
@@ -128,7 +129,7 @@ final class GatewayOperations implements GatewayNode {
 
   @Override
   public DeclaredState declaredState(String partitions, boolean byPrefix, String name, boolean isTable) {
-    return deployments.declaredStates().find(partitions, byPrefix, name, isTable);
+    return new DeclaredStates(deployments.all()).find(partitions, byPrefix, name, isTable);
   }
 
   @Override

@@ -10,11 +10,10 @@ import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.io.LogEntries;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.ring.NodeRecord;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.ShardHost;
-import io.borough.verticles.shard.outbox.Courier;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
-import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.storage.RocksStores;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -70,7 +69,7 @@ public interface Machine {
   @FunctionalInterface
   interface Shards {
     ShardHost create(RaftConfig config, Messenger messenger, RocksStores stores, PeerDirectory peers,
-        RoutingTable routes, Courier courier, TaskFunctions functions);
+        RoutingTable routes, ShardFeatures.Setup features);
   }
 
   /**

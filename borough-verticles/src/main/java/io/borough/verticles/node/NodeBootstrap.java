@@ -7,7 +7,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.bus.NodeBus;
-import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.node.FailedMain;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.node.ResourceStack;
@@ -22,29 +22,32 @@ import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.verticles.access.PortGuards;
-import io.borough.verticles.actor.admission.RequestLimit;
+import io.borough.verticles.admission.RequestLimit;
 import io.borough.verticles.backup.BackupVerticle;
 import io.borough.verticles.backup.ErasureLedger;
 import io.borough.verticles.bus.SeparateEventLoops;
 import io.borough.verticles.bus.SeparateEventLoops.Work;
 import io.borough.verticles.erasure.ErasureHost;
 import io.borough.verticles.erasure.ErasureVerticle;
-import io.borough.verticles.figures.StatusVerticle;
 import io.borough.verticles.gateway.GatewayVerticle;
 import io.borough.verticles.gateway.route.HealthProbes;
 import io.borough.verticles.handler.DeploymentRegistry;
-import io.borough.verticles.handler.EventBusBridgeVerticle;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
-import io.borough.verticles.handler.ScheduleRegistry;
-import io.borough.verticles.handler.TaskCaller;
-import io.borough.verticles.handler.TaskRegistry;
+import io.borough.verticles.handler.task.TaskCaller;
+import io.borough.verticles.handler.task.TaskRegistry;
+import io.borough.verticles.handler.timer.ScheduleRegistry;
 import io.borough.verticles.metrics.ApplicationRegistry;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.net.FreePorts;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.net.SeedAddresses;
 import io.borough.verticles.net.SeedProbe;
+import io.borough.verticles.node.figures.CopyMetrics;
+import io.borough.verticles.node.figures.NodeGauges;
+import io.borough.verticles.node.figures.SplitMetrics;
+import io.borough.verticles.node.figures.StatusVerticle;
+import io.borough.verticles.node.figures.ViewMetrics;
 import io.borough.verticles.placement.OpenFailures;
 import io.borough.verticles.placement.PlacementVerticle;
 import io.borough.verticles.ring.BaseNames;
@@ -54,6 +57,7 @@ import io.borough.verticles.ring.NodeRecord;
 import io.borough.verticles.ring.RingVerticle;
 import io.borough.verticles.schema.SchemaGate;
 import io.borough.verticles.schema.SchemaHost;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.ShardHost;
 import io.borough.verticles.shard.outbox.Courier;
 import io.borough.verticles.shard.replica.RaftConfig;
@@ -108,8 +112,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
    *
    * @param deployments deploys what the application wants deployed before the node joins its ring
    */
-  public record Application(HandlerPool handlers, RequestLimit limit, DeploymentRegistry registry, SchemaGate gate,
-      Supplier<Future<?>> deployments) {}
+  public record Application(HandlerPool handlers, RequestLimit limit, DeploymentRegistry registry,
+      ScheduleRegistry schedules, SchemaGate gate, Supplier<Future<?>> deployments) {}
 
   /** A node whose storage, Raft and backups are deployed. */
   private record Data(NodeHome home, Machine.Connected network, PartDeployer parts, RocksStores stores,
@@ -191,7 +195,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
 
   /** Comes last, so that a node whose code is refused changes no schedule. The start does not wait for the writes. */
   private Future<Void> declareSchedules(Data data) {
-    ScheduleRegistry schedules = application.registry().schedules();
+    ScheduleRegistry schedules = application.schedules();
     resources.add(schedules::close);
     schedules.open(new ScheduleRegistry.Host(client.cluster(), client.routes()::featureLevel,
         () -> functionContext(data.network().vertx())));
@@ -261,7 +265,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     return parts.deploy(Work.READS, new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))
         .compose(deployed -> free.bind(options.getRaftPort(), network.ports().raftPort(), port -> {
           ShardHost raft = shards.create(raftConfig(home, port), client.messenger(), stores, peers,
-              client.routes(), Courier.of(client.router()), taskFunctions(network.vertx()));
+              client.routes(), new ShardFeatures.Setup(Courier.of(client.router()), taskFunctions(network.vertx())));
           leading = raft;
           return parts.deploy(Work.SHARDS, raft).map(raft);
         }))
@@ -313,7 +317,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         client.routes(), data.stores()::arc, nodeId, application.handlers(), application.registry(),
         application.limit(), () -> functionContext(data.network().vertx()));
     application.registry().onChange(client.membership()::setPatterns);
-    data.raft().shards().alsoPurge(application.registry().metrics().lastFailures());
+    data.raft().shards().features().alsoPurge(application.registry().metrics().lastFailures());
     ErasureVerticle erasures = new ErasureVerticle(new ErasureHost(nodeId, client.messenger(), client.routes(),
         client.membership(), client.cluster(), client.views(), client.clock(), data.stores()::erasures,
         data.stores()::isSweepDue, data.stores()::searchArc),

@@ -22,6 +22,9 @@ import io.borough.impl.transport.OverloadRefusals;
 import io.borough.impl.view.Views;
 import io.borough.verticles.actor.TurnMetrics;
 import io.borough.verticles.metrics.HttpLoad;
+import io.borough.verticles.node.figures.NodeGauges;
+import io.borough.verticles.node.figures.SplitMetrics;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.ShardService;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -83,6 +86,7 @@ final class NodeFigures implements Supplier<StatusReply> {
   public StatusReply get() {
     Runtime jvm = Runtime.getRuntime();
     int level = features.level();
+    ShardFeatures work = raft.features();
     return new StatusReply(clock.wallMs(), TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - startNanos),
         new DiskFigures(metric("disk.free.bytes"), metric("disk.total.bytes"), minFreeBytes),
         new MemoryFigures(jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory(), metric("held.bytes"),
@@ -94,9 +98,9 @@ final class NodeFigures implements Supplier<StatusReply> {
             http.latencies().atLevel(level)),
         raft.ledShards(),
         turns.oldest(OPEN_TURN_MS, Affected.MAX_NAMED),
-        new Troubles(turns.triggerFailures().addedTo(raft.stuckTimers(), Kind.TIMER),
-            turns.triggerFailures().addedTo(raft.stuckTasks(), Kind.TASK_RESULT),
-            turns.triggerFailures().addedTo(raft.stuckQueues(), Kind.MESSAGE), raft.deadLetters(),
+        new Troubles(turns.triggerFailures().addedTo(work.stuckTimers(), Kind.TIMER),
+            turns.triggerFailures().addedTo(work.stuckTasks(), Kind.TASK_RESULT),
+            turns.triggerFailures().addedTo(work.stuckQueues(), Kind.MESSAGE), work.deadLetters(),
             metric("tasks.unregistered"), metric("views.stuck"), metric("replicas.differing"),
             metric("storage.damaged.total"), turns.versions().failedPartitions(),
             turns.versions().refusedPartitions(), turns.blockedRuns().affected()),
@@ -105,8 +109,8 @@ final class NodeFigures implements Supplier<StatusReply> {
             .limit(PartitionLoad.MAX_NAMED).toList(),
         splits.figures(), new CallFigures(turns.methods().figures().stream().map(each -> each.atLevel(level)).toList(),
             turns.lastFailures().all()),
-        new LagFigures(raft.lateWork(), views.lagging().stream().limit(Affected.MAX_NAMED).toList(),
-            overloads.lasting(), raft.clockAheadMs(), threads.limiting()),
+        new LagFigures(work.lateWork(), views.lagging().stream().limit(Affected.MAX_NAMED).toList(),
+            overloads.lasting(), work.clockAheadMs(), threads.limiting()),
         applicationFigures());
   }
 

@@ -4,17 +4,16 @@ import io.borough.impl.topology.ShardId;
 import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.server.RatisServer;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.ShardService;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.Replicas;
-import io.borough.verticles.shard.task.TaskLoad;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.apache.ratis.server.RaftServer;
 
@@ -55,10 +54,8 @@ public final class RaftControl {
     return found.future();
   }
 
-  /** Brings the tasks up to date with the leaderships and the clock, and returns the load of each name. */
-  public Future<Map<String, TaskLoad>> taskLoads() {
-    context.runOnContext(now -> shards.pollTasks());
-    return shards.taskLoads();
+  public ShardFeatures features() {
+    return shards.features();
   }
 
   private static Led describe(Replica group) {

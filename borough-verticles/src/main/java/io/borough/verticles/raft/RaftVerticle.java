@@ -29,13 +29,12 @@ import io.borough.verticles.raft.server.RatisServer;
 import io.borough.verticles.raft.server.RatisThreads;
 import io.borough.verticles.raft.snapshot.SnapshotRateLimiter;
 import io.borough.verticles.raft.snapshot.SnapshotResumer;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.ShardHost;
 import io.borough.verticles.shard.ShardService;
-import io.borough.verticles.shard.outbox.Courier;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.ShardResources;
-import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.shard.time.DueAlarm;
 import io.borough.verticles.shard.write.WriteLoad;
 import io.borough.verticles.statemachine.ShardStores;
@@ -76,8 +75,7 @@ public final class RaftVerticle extends VerticleBase implements ShardHost {
   private final SnapshotRateLimiter rate;
   private final SnapshotResumer resumer;
   private final RoutingTable routes;
-  private final Courier courier;
-  private final TaskFunctions functions;
+  private final ShardFeatures.Setup features;
 
   private volatile RatisServer server; // null until it has started
   private volatile Running running; // null until the server has started
@@ -92,11 +90,10 @@ public final class RaftVerticle extends VerticleBase implements ShardHost {
    * @param stores opens the shards' stores; called on worker threads
    * @param peers finds the nodes of voters
    * @param routes receives the leaders of this node's groups
-   * @param courier delivers the messages of turns
-   * @param functions run the tasks of turns
+   * @param features is passed on to the features of the shards
    */
   public RaftVerticle(RaftConfig setup, Messenger messenger, ShardStores stores, PeerDirectory peers,
-      RoutingTable routes, Courier courier, TaskFunctions functions) {
+      RoutingTable routes, ShardFeatures.Setup features) {
     this.setup = setup;
     this.messenger = messenger;
     this.stores = stores;
@@ -108,8 +105,7 @@ public final class RaftVerticle extends VerticleBase implements ShardHost {
     this.rate = new SnapshotRateLimiter(setup.snapshotBytesPerSecond(), setup.ticker());
     this.resumer = new SnapshotResumer(messenger, peers::busIdOf, eventLoop, this::verify);
     this.routes = routes;
-    this.courier = courier;
-    this.functions = functions;
+    this.features = features;
   }
 
   @Override
@@ -222,7 +218,7 @@ public final class RaftVerticle extends VerticleBase implements ShardHost {
 
   /** Holds the shards and the monitors of a started server. */
   private final class Running {
-    private final ShardService shards = new ShardService(context, setup, messenger, peers, routes, courier, functions,
+    private final ShardService shards = new ShardService(context, setup, messenger, peers, routes, features,
         new HostedGroups(server, stores, setup, eventLoop, workers, transferring),
         new ShardResources(new WriteLoad(WriteLoad::ofProcessors, workers, setup.ticker()),
             RaftVerticle.this::measureDisk, PlatformDependent.maxDirectMemory(), checkpointing,

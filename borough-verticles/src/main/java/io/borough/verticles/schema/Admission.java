@@ -9,7 +9,7 @@ import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.BoroughOptions;

@@ -3,7 +3,7 @@ package io.borough.verticles.schema;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.OldForms;
 import io.borough.impl.topology.Feature;

@@ -2,16 +2,17 @@ package io.borough.verticles.shard;
 
 import io.borough.impl.async.LastingLag;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.verticles.metrics.GaugeFamily;
 import io.borough.verticles.metrics.MetricRegistrar;
-import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.shard.outbox.OutboxDriver;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.VoterClocks;
 import io.borough.verticles.shard.task.TaskBacklog;
 import io.borough.verticles.shard.task.TaskDriver;
-import io.borough.verticles.shard.time.TimerStats;
+import io.borough.verticles.shard.term.ShardFeature;
+import io.borough.verticles.shard.timer.TimerStats;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,10 +23,11 @@ import java.util.function.LongSupplier;
  * voters'. Each figure is the age of the oldest due item, which costs the same for a backlog of any size. The metrics
  * have the last measurements, and the status has those that have lasted.
  *
- * <p>Thread: the event loop calls {@link #poll}; any may read.
+ * <p>Thread: the event loop calls {@link #afterPolls}; any may read.
  */
-final class LagMetrics implements MetricSource {
+final class LagMetrics implements ShardFeature {
   private final Ticker ticker;
+  private final RoutingTable routes;
   private final TimerStats timerStats;
   private final OutboxDriver outboxes;
   private final TaskDriver taskDriver;
@@ -41,8 +43,10 @@ final class LagMetrics implements MetricSource {
       "For how long the oldest work of a kind has been due");
   private volatile LateWork lasting = LateWork.NONE;
 
-  LagMetrics(Ticker ticker, TimerStats timerStats, OutboxDriver outboxes, TaskDriver taskDriver, VoterClocks voters) {
+  LagMetrics(Ticker ticker, RoutingTable routes, TimerStats timerStats, OutboxDriver outboxes, TaskDriver taskDriver,
+      VoterClocks voters) {
     this.ticker = ticker;
+    this.routes = routes;
     this.timerStats = timerStats;
     this.outboxes = outboxes;
     this.taskDriver = taskDriver;
@@ -58,12 +62,9 @@ final class LagMetrics implements MetricSource {
     backlog.add(List.of("work", work), () -> TimeUnit.MILLISECONDS.toSeconds(lagMs.getAsLong()));
   }
 
-  /**
-   * Measures, after the drivers have done so.
-   *
-   * @param longestWaitMs the bound of the age of work that waits while a restored cluster rests
-   */
-  void poll(Collection<Replica> replicas, long longestWaitMs) {
+  /** Measures, after the drivers have done so. */
+  @Override
+  public void afterPolls(Collection<Replica> replicas) {
     long delayedMs = 0;
     long expiryMs = 0;
     for (Replica replica : replicas) {
@@ -76,7 +77,7 @@ final class LagMetrics implements MetricSource {
     long nowNanos = ticker.nanos();
     timers.note(timerStats.lateMs(), nowNanos);
     messages.note(outboxes.ages().unstuckAgeMs(), nowNanos); // the status has an item of its own for stuck queues
-    delayed.note(Math.min(longestWaitMs, delayedMs), nowNanos);
+    delayed.note(Math.min(routes.longestWaitMs(), delayedMs), nowNanos);
     tasks.note(ofTasks.attemptsMs(), nowNanos);
     results.note(ofTasks.resultsMs(), nowNanos);
     expiry.note(expiryMs, nowNanos);

@@ -7,28 +7,10 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.async.Ticks;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.memory.MemoryPlan;
-import io.borough.impl.message.BackupMessages.CheckpointRequest;
-import io.borough.impl.message.BackupMessages.HoldMessages;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
-import io.borough.impl.message.ErasureMessages.LogErasureStep;
-import io.borough.impl.message.ErasureMessages.LogSearchArc;
-import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
-import io.borough.impl.message.FeedMessages.FeedHeadRequest;
-import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
-import io.borough.impl.message.FeedMessages.RecentWritesRequest;
-import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
-import io.borough.impl.message.OutboxListMessages.OutboxRequest;
-import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
-import io.borough.impl.message.OutboxMessages.FloorRequest;
-import io.borough.impl.message.OutboxMessages.ReleaseDue;
-import io.borough.impl.message.PendingMessages.PendingRequest;
-import io.borough.impl.message.PurgeMessages.PurgeRequest;
-import io.borough.impl.message.PurgeMessages.WantEntry;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
-import io.borough.impl.message.RaftMessages.ClockLagRequest;
 import io.borough.impl.message.RaftMessages.CloseGroup;
-import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.DigestsRequest;
 import io.borough.impl.message.RaftMessages.DiskFull;
@@ -41,36 +23,21 @@ import io.borough.impl.message.RaftMessages.ReplicaRequest;
 import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
-import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.Service;
+import io.borough.impl.message.ShardRead;
 import io.borough.impl.message.SplitMessages.CheckRoom;
 import io.borough.impl.message.SplitMessages.PrepareSeed;
-import io.borough.impl.message.StatusMessages.Affected;
-import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.impl.message.StatusMessages.ShardFigures;
-import io.borough.impl.message.StorageMessages.ExportOpen;
-import io.borough.impl.message.StorageMessages.PartitionsRequest;
-import io.borough.impl.message.StorageMessages.ReadRequest;
-import io.borough.impl.message.StorageMessages.ScanOpen;
-import io.borough.impl.message.StorageMessages.TimersRequest;
-import io.borough.impl.message.TaskMessages.NameLoadsRequest;
-import io.borough.impl.message.TaskMessages.SlotExchange;
-import io.borough.impl.message.TaskMessages.TasksRequest;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.metrics.BusyPartitions;
-import io.borough.verticles.metrics.LastFailures;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.shard.monitor.ConsistencyChecker;
 import io.borough.verticles.shard.monitor.IsolatedLeaders;
-import io.borough.verticles.shard.monitor.ReplicaPurges;
 import io.borough.verticles.shard.monitor.StepDownOnStop;
-import io.borough.verticles.shard.outbox.Courier;
-import io.borough.verticles.shard.outbox.MarkDriver;
-import io.borough.verticles.shard.outbox.OutboxDriver;
 import io.borough.verticles.shard.replica.ArcProposer;
 import io.borough.verticles.shard.replica.DiskSpaceGuard;
 import io.borough.verticles.shard.replica.FullDisks;
@@ -86,13 +53,10 @@ import io.borough.verticles.shard.replica.VoterClocks;
 import io.borough.verticles.shard.split.FirstElection;
 import io.borough.verticles.shard.split.SeedHandler;
 import io.borough.verticles.shard.split.SplitDriver;
-import io.borough.verticles.shard.task.TaskDriver;
-import io.borough.verticles.shard.task.TaskFunctions;
-import io.borough.verticles.shard.task.TaskLoad;
+import io.borough.verticles.shard.term.ShardFeature;
 import io.borough.verticles.shard.time.ClockLagProposer;
 import io.borough.verticles.shard.time.DueAlarm;
 import io.borough.verticles.shard.time.ExpiryDriver;
-import io.borough.verticles.shard.time.TimerDriver;
 import io.borough.verticles.statemachine.Untrimmed;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -100,7 +64,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -109,7 +72,7 @@ import java.util.function.Predicate;
 
 /**
  * Runs the shards of a node on given logs: connects its replicas with the handlers of their messages, and polls the
- * duties of their leaders.
+ * duties of their leaders. Each of the {@link ShardFeatures} adds its own messages and duties.
  *
  * <p>Thread: the event loop of its {@link ShardHost}, which alone accesses the fields of this class, of the handlers
  * and of the replicas, except where a method says otherwise.
@@ -135,22 +98,16 @@ public final class ShardService implements MetricSource {
   private final SweepTimer deadlines; // of writes and reads
   private final MembershipChanges changes;
   private final ReplicaHandler replicaHandler;
-  private final CheckpointHandler checkpoints;
   private final ConsistencyChecker audit;
   private final IsolatedLeaders isolated;
   private final StepDownOnStop stepDown;
-  private final ReplicaPurges purges;
   private final ArcProposer arcs;
   private final SplitDriver splits;
   private final SeedHandler seeds;
   private final Function<Replica, FirstElection> elections;
   private final ClockLagProposer lags;
   private final ExpiryDriver expiries;
-  private final TimerDriver timers;
-  private final OutboxDriver outboxes;
-  private final MarkDriver marks;
-  private final TaskDriver tasks;
-  private final LagMetrics behind;
+  private final ShardFeatures features;
   private final List<Duty> duties;
   private List<Long> polls = List.of(); // the ids of their timers
   private boolean stopped;
@@ -160,11 +117,10 @@ public final class ShardService implements MetricSource {
    *
    * @param peers finds the nodes of voters
    * @param routes receives the leaders of this node's groups
-   * @param courier delivers the messages of turns
-   * @param functions run the tasks of turns
+   * @param ofFeatures is passed on to the features
    */
   public ShardService(Context context, RaftConfig setup, Messenger messenger, PeerDirectory peers, RoutingTable routes,
-      Courier courier, TaskFunctions functions, ShardLogs logs, ShardResources resources) {
+      ShardFeatures.Setup ofFeatures, ShardLogs logs, ShardResources resources) {
     this.context = context;
     this.ticker = setup.ticker();
     this.vertx = context.owner();
@@ -182,8 +138,7 @@ public final class ShardService implements MetricSource {
     leadership = new LeadershipTracker(setup.nodeId(), messenger, routes);
     clocks = new VoterClocks(messenger, peers, setup.clock());
     replicas = new Replicas(logs, resources, setup, clocks, space, leadership, scheduler, eventLoop, new Events());
-    ShardQueueLimit limit =
-        ShardQueueLimit.of(options.getMaxQueuedCommands(), MemoryPlan.of(ticker));
+    ShardQueueLimit limit = ShardQueueLimit.of(options.getMaxQueuedCommands(), MemoryPlan.of(ticker));
     writes = new WriteHandler(setup, replicas, space, fullDisks, metrics, limit);
     reads = new ReadHandler(messenger, peers, replicas, setup.clock(), metrics, options.getMaxQueuedCommands(), limit,
         Math.max(200, electionTimeoutMs));
@@ -194,11 +149,9 @@ public final class ShardService implements MetricSource {
         });
     changes = new MembershipChanges(replicas, transfers);
     replicaHandler = new ReplicaHandler(replicas, new ReplicaStatusQuery(messenger, peers));
-    checkpoints = new CheckpointHandler(vertx, replicas, setup.features(), resources.workers());
     audit = new ConsistencyChecker(messenger, peers);
     isolated = new IsolatedLeaders(messenger, peers, transfers, electionTimeoutMs);
     stepDown = new StepDownOnStop(vertx, messenger, peers, transfers);
-    purges = new ReplicaPurges(vertx, setup, messenger, peers, routes, replicas, logs, resources.workers(), eventLoop);
     arcs = new ArcProposer(routes, setup.features());
     splits = new SplitDriver(messenger, peers, routes, transfers, scheduler, this::changed);
     seeds = new SeedHandler(vertx, setup, replicas, routes, space, resources);
@@ -210,11 +163,8 @@ public final class ShardService implements MetricSource {
     });
     lags = new ClockLagProposer(setup.features());
     expiries = new ExpiryDriver(scheduler, setup.features(), pollMs);
-    timers = new TimerDriver(scheduler, new TimerDriver.OwnServices(messenger), pollMs, setup.ticker());
-    outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs, setup.clock());
-    marks = new MarkDriver(messenger, routes, courier, setup.features(), scheduler, pollMs);
-    tasks = new TaskDriver(messenger, peers, routes, functions, scheduler, eventLoop, pollMs, setup);
-    behind = new LagMetrics(ticker, timers.stats(), outboxes, tasks, clocks);
+    features = new ShardFeatures(new ShardFeatures.Core(context, setup, messenger, peers, routes, replicas, logs,
+        clocks, resources.workers(), scheduler, eventLoop), ofFeatures);
     duties = duties(electionTimeoutMs);
   }
 
@@ -233,36 +183,14 @@ public final class ShardService implements MetricSource {
 
   /** Returns the table of messages, to which the host may add those of its logs. */
   public MessageDispatcher dispatcher() {
-    return new MessageDispatcher(Service.RAFT)
+    MessageDispatcher table = new MessageDispatcher(Service.RAFT)
         .refusing(() -> stopped ? ErrorCode.STOPPED.failure("this node is stopping") : null)
         .on(WriteRequest.class, writes::write)
         .on(BeginTurn.class, writes::begin)
         .on(EndTurn.class, writes::end)
         .on(TurnOutcomeRequest.class, writes::outcome)
         .on(HeldWriteRequest.class, writes::findHeld)
-        .on(ReadRequest.class, reads::read)
-        .on(ScanOpen.class, reads::read)
-        .on(ExportOpen.class, reads::read)
-        .on(FeedHeadRequest.class, reads::read)
-        .on(FeedSnapshotOpen.class, reads::read)
-        .on(RecentWritesRequest.class, reads::read)
-        .on(ClockLagRequest.class, reads::read)
-        .on(ConfirmReads.class, reads::read)
-        .on(TimersRequest.class, reads::read)
-        .on(PartitionsRequest.class, reads::read)
-        .on(ReleaseDue.class, due -> outboxes.releaseDue(due, replicas.led(due, due.message().shard())))
-        .on(OutboxRequest.class, reads::read)
-        .on(FloorRequest.class, reads::read)
-        .on(DeadLettersRequest.class, reads::read)
-        .on(StoredErasuresRequest.class, reads::read)
-        .on(LogErasureStep.class, writes::logErasureStep)
-        .on(LogSearchArc.class, writes::logSearchArc)
-        .on(PendingRequest.class, reads::read)
-        .on(SchedulesRequest.class, reads::read)
-        .on(OutboxesRequest.class, reads::read)
-        .on(TasksRequest.class, request -> tasks.list(request, replicas))
-        .on(NameLoadsRequest.class, tasks::listNames)
-        .on(SlotExchange.class, tasks::exchange)
+        .onEvery(ShardRead.class, reads::read)
         .on(ConfirmTerms.class, reads::confirmTerms)
         .on(DiskFull.class, fullDisks::note)
         .on(OpenGroup.class, replicas::open)
@@ -273,14 +201,12 @@ public final class ShardService implements MetricSource {
         .on(ReplicaRequest.class, replicaHandler::describeReplica)
         .on(InfoRequest.class, replicaHandler::describeShard)
         .on(DigestsRequest.class, replicaHandler::digests)
-        .on(PurgeRequest.class, purges::report)
-        .on(WantEntry.class, purges::logEntry)
         .on(ReplicaDiverged.class, replicaHandler::replicaDiverged)
-        .on(HoldMessages.class, checkpoints::hold)
-        .on(CheckpointRequest.class, checkpoints::checkpoint)
         .on(CheckRoom.class, seeds::checkRoom)
         .on(PrepareSeed.class, seeds::prepare)
         .onBatchEnd(this::flush);
+    features.all().forEach(feature -> feature.addHandlers(table, replicas));
+    return table;
   }
 
   /**
@@ -298,15 +224,13 @@ public final class ShardService implements MetricSource {
     metrics.poll(open);
     shards.poll(open);
     clocks.poll(open);
-    open.forEach(replica -> duties.forEach(duty -> duty.poll().accept(replica)));
+    for (Replica replica : open) {
+      duties.forEach(duty -> duty.poll().accept(replica));
+      features.all().forEach(feature -> feature.poll(replica));
+    }
     fullDisks.retain(open.stream().map(Replica::groupId));
-    timers.measure(open, routes.longestWaitMs());
-    outboxes.measure();
-    marks.measure();
-    tasks.measure();
-    behind.poll(open, routes.longestWaitMs());
+    features.all().forEach(feature -> feature.afterPolls(open));
     isolated.poll(open);
-    purges.poll(open);
     seeds.poll();
   }
 
@@ -317,18 +241,13 @@ public final class ShardService implements MetricSource {
         Duty.atChange(lags::poll),
         Duty.atChange(expiries::poll).onlyIf(Replica::isExpiring), // a new leader's callers wait for that expiry
         Duty.atChange(reads.barrier()::closed).onlyIf(Replica::isClosed),
-        Duty.atChange(timers::forget).onlyIf(Replica::isUntrimmed),
         Duty.atChange(splits::poll),
-        Duty.atChange(outboxes::poll),
-        Duty.atChange(marks::poll),
-        Duty.atChange(tasks::poll),
         Duty.periodic(replica -> fullDisks.poll(replica.groupId(), replica.quorum(),
             voter -> replica.keepsUp(voter, electionTimeoutMs), replica.log().footprint())),
         Duty.periodic(replica -> replica.checkMajority(electionTimeoutMs)),
         Duty.periodic(arcs::poll),
         Duty.periodic(expiries::poll),
-        Duty.periodic(replica -> writes.poll(replica, routes.isResting())),
-        Duty.periodic(timers::poll));
+        Duty.periodic(replica -> writes.poll(replica, routes.isResting())));
   }
 
   private void changed(Replica replica) {
@@ -337,6 +256,7 @@ public final class ShardService implements MetricSource {
         duty.poll().accept(replica);
       }
     }
+    features.all().forEach(feature -> feature.changed(replica));
   }
 
   private void noteLeadership(Replica replica) {
@@ -356,6 +276,10 @@ public final class ShardService implements MetricSource {
     return replicas;
   }
 
+  public ShardFeatures features() {
+    return features;
+  }
+
   public DiskSpaceGuard space() {
     return space;
   }
@@ -372,8 +296,8 @@ public final class ShardService implements MetricSource {
 
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
-    List.of(metrics, shards, space, audit, timers.stats(), outboxes, marks, tasks, behind)
-        .forEach(owner -> owner.registerMetrics(registrar));
+    List.of(metrics, shards, space, audit).forEach(owner -> owner.registerMetrics(registrar));
+    features.all().forEach(feature -> feature.registerMetrics(registrar));
   }
 
   /** Returns the size and the lags of each shard that this node leads. Any thread that may wait. */
@@ -381,61 +305,9 @@ public final class ShardService implements MetricSource {
     return shards.figures();
   }
 
-  /** Lets erasures reach the failures that the node keeps in memory. Any thread. */
-  public void alsoPurge(LastFailures failures) {
-    purges.alsoPurge(failures);
-  }
-
   /** Returns the counts of the reads and writes that this node has taken as a leader. Any thread. */
   public BusyPartitions busy() {
     return metrics.busy();
-  }
-
-  /** Returns the work of the shards that this node leads that has been late for a while. Any thread. */
-  public LateWork lateWork() {
-    return behind.lateWork();
-  }
-
-  /** Returns how far this node's clock has been ahead of the other voters' for a while, or 0. Any thread. */
-  public long clockAheadMs() {
-    return behind.clockAheadMs();
-  }
-
-  /** Returns the stuck timers of the shards that this node leads. Any thread. */
-  public Affected stuckTimers() {
-    return timers.stats().stuck();
-  }
-
-  /** Returns the stuck tasks of the shards that this node leads. Any thread. */
-  public Affected stuckTasks() {
-    return tasks.stuck();
-  }
-
-  /** Does for the tasks at once what the next poll would do. */
-  public void pollTasks() {
-    runUnlessStopped(() -> {
-      replicas.all().forEach(tasks::poll);
-      tasks.measure();
-    });
-  }
-
-  /**
-   * Measures the tasks on this node, by their stored names. A name without tasks may be absent. Any thread.
-   *
-   * @return completes on the shards' event loop, unless that has stopped
-   */
-  public Future<Map<String, TaskLoad>> taskLoads() {
-    return Future.future(loads -> context.runOnContext(now -> loads.complete(tasks.loads())));
-  }
-
-  /** Returns the stuck queues of the shards that this node leads. Any thread. */
-  public Affected stuckQueues() {
-    return outboxes.stuckQueues();
-  }
-
-  /** Returns the dead letters of the shards that this node leads. Any thread. */
-  public Affected deadLetters() {
-    return outboxes.deadLetters();
   }
 
   /**
@@ -457,9 +329,7 @@ public final class ShardService implements MetricSource {
   public void stop() {
     stopped = true;
     polls.forEach(vertx::cancelTimer);
-    outboxes.stop();
-    marks.stop();
-    tasks.stop();
+    features.all().forEach(ShardFeature::stop);
     writes.stop();
     reads.barrier().stop();
   }
@@ -515,9 +385,7 @@ public final class ShardService implements MetricSource {
 
     @Override
     public void removed(Replica replica) {
-      outboxes.remove(replica);
-      marks.remove(replica);
-      tasks.remove(replica);
+      features.all().forEach(feature -> feature.remove(replica));
       writes.removed(replica);
       reads.barrier().closed(replica);
     }

@@ -2,10 +2,7 @@ package io.borough.verticles.shard;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
-import io.borough.impl.message.ErasureMessages.LogErasureStep;
-import io.borough.impl.message.ErasureMessages.LogSearchArc;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
@@ -14,7 +11,6 @@ import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
-import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.BusyPartitions.Work;
 import io.borough.verticles.shard.replica.DiskSpaceGuard;
@@ -28,7 +24,6 @@ import io.borough.verticles.shard.write.TurnReadings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongFunction;
 import org.slf4j.Logger;
 
 /**
@@ -201,27 +196,6 @@ final class WriteHandler {
     Replica replica = replicas.held(message, message.message().shard());
     if (replica != null) {
       replica.batcher().outcome(message);
-    }
-  }
-
-  /** Logs a step of the shard's erasures. Its sender has checked the feature level. */
-  void logErasureStep(Inbound<LogErasureStep> message) {
-    int level = config.features().level();
-    log(message, message.message().shard(), timeMs -> LogEntry.erasure(level, timeMs, message.message().step()));
-  }
-
-  /** Logs the shard's search arc. Its sender has checked the feature level. */
-  void logSearchArc(Inbound<LogSearchArc> message) {
-    int level = config.features().level();
-    log(message, message.message().shard(), timeMs -> LogEntry.setSearchArc(level, timeMs, message.message().arc()));
-  }
-
-  private void log(Inbound<?> message, ShardId shard, LongFunction<byte[]> entry) {
-    Replica replica = replicas.led(message, shard);
-    if (replica != null && !replica.mayPropose()) {
-      replica.refuse(message);
-    } else if (replica != null) {
-      replica.propose(entry, () -> message.reply(new Ack()));
     }
   }
 

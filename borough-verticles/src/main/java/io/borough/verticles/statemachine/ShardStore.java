@@ -1,13 +1,17 @@
 package io.borough.verticles.statemachine;
 
 import io.borough.error.StorageException;
-import io.borough.impl.command.MessageHold;
-import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.WriteId;
+import io.borough.impl.command.erasure.OpenErasure;
+import io.borough.impl.command.outbox.MessageHold;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.entry.LogEntry;
+import io.borough.verticles.statemachine.outbox.NewMessage;
+import io.borough.verticles.statemachine.outbox.OutboxTotals;
+import io.borough.verticles.statemachine.task.QueueChanges;
+import io.borough.verticles.statemachine.task.TaskTotals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.borough.verticles.status;
 
-import io.borough.impl.client.request.TaskSettings.Setting;
+import io.borough.impl.client.task.TaskSettings.Setting;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.ApplicationFigures;
 import io.borough.impl.message.StatusMessages.BusyThread;

@@ -1,12 +1,13 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Trait;
+import io.borough.verticles.storage.query.PartitionWalk;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.List;
 import java.util.Map;

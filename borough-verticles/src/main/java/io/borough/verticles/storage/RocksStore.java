@@ -6,15 +6,15 @@ import io.borough.error.StorageException;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.command.GeneratedId;
-import io.borough.impl.command.MessageHold;
-import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.WriteId;
-import io.borough.impl.message.FeedMessages.FeedScope;
-import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
+import io.borough.impl.command.erasure.OpenErasure;
+import io.borough.impl.command.outbox.MessageHold;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanOpen;
+import io.borough.impl.message.feed.FeedMessages.FeedScope;
+import io.borough.impl.message.feed.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
@@ -22,28 +22,32 @@ import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.logging.EscapingLogger;
-import io.borough.verticles.statemachine.NewMessage;
-import io.borough.verticles.statemachine.OutboxTotals;
-import io.borough.verticles.statemachine.QueueChanges;
 import io.borough.verticles.statemachine.SeedFolder;
-import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStore.Reclaimed;
-import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.statemachine.Untrimmed;
+import io.borough.verticles.statemachine.outbox.NewMessage;
+import io.borough.verticles.statemachine.outbox.OutboxTotals;
+import io.borough.verticles.statemachine.task.QueueChanges;
+import io.borough.verticles.statemachine.task.TaskTotals;
 import io.borough.verticles.storage.apply.EntryApplier;
-import io.borough.verticles.storage.apply.ExpiryIndex;
 import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.apply.SessionTable;
 import io.borough.verticles.storage.apply.StoreMemory;
+import io.borough.verticles.storage.batch.ExpiryIndex;
 import io.borough.verticles.storage.compaction.StoreCompactor;
 import io.borough.verticles.storage.compaction.TablePurge;
+import io.borough.verticles.storage.feed.FeedQueries;
 import io.borough.verticles.storage.feed.FeedRecord;
+import io.borough.verticles.storage.feed.FeedSnapshotCursor;
 import io.borough.verticles.storage.feed.FeedWindow;
 import io.borough.verticles.storage.feed.FeedWindows;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.ReplyRecord;
 import io.borough.verticles.storage.format.SharedReplies;
+import io.borough.verticles.storage.inventory.ExportCursor;
+import io.borough.verticles.storage.outbox.FloorApplier;
+import io.borough.verticles.storage.outbox.OutboxStore;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.MultiGet;
 import io.borough.verticles.storage.rocks.ReadBounds;
@@ -51,6 +55,7 @@ import io.borough.verticles.storage.rocks.RocksFailures;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import io.borough.verticles.storage.rocks.StoreFolder;
 import io.borough.verticles.storage.rocks.StoreRecovery;
+import io.borough.verticles.storage.timer.TimerQueries;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +81,7 @@ import org.slf4j.Logger;
  * <p>Threads: changes exclude each other; reads come from any thread and run beside them. A read during an {@link
  * #install} is answered from the old or the new state, never from both.
  */
-final class RocksStore implements ShardStore {
+public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQueries.Store {
   private static final Logger LOG = EscapingLogger.of(RocksStore.class);
 
   private final ShardId shard;
@@ -126,7 +131,7 @@ final class RocksStore implements ShardStore {
     return entries;
   }
 
-  StoreMemory memory() {
+  public StoreMemory memory() {
     return entries.memory();
   }
 
@@ -201,11 +206,8 @@ final class RocksStore implements ShardStore {
     }
   }
 
-  /**
-   * Lets reads of the database find what the applied entries have done to outboxes or tasks. Not to be called within
-   * {@link #onCurrent}: a close holds this store's monitor while it waits for that read.
-   */
-  void settle(JournalLayout... journals) {
+  @Override
+  public void settle(JournalLayout... journals) {
     if (!Stream.of(journals).allMatch(memory()::isSettled)) {
       synchronized (this) {
         if (failure == null && !closed) { // otherwise the read fails, and memory may have a part of an entry
@@ -218,29 +220,29 @@ final class RocksStore implements ShardStore {
     }
   }
 
-  /** Settles a journal, and returns a revision up to which later reads of the database find the journal's records. */
-  synchronized long settledRevision(JournalLayout journal) { // the monitor excludes an install
+  @Override
+  public synchronized long settledRevision(JournalLayout journal) { // the monitor excludes an install
     settle(journal);
     return revision();
   }
 
   /** Rewrites all tables, and their list, which names keys. Only for a store that nothing else uses. */
-  synchronized void rewriteAll() {
+  public synchronized void rewriteAll() {
     reopenPaused().rewrite(new byte[1], new byte[] {-1}); // paused, since it would skip another compaction's tables
     reopenPaused();
   }
 
-  long appliedDigest() {
+  public long appliedDigest() {
     return memory().applied().digest();
   }
 
   /** See {@link FeedWindow#divertTo}. */
-  void divertHistory(Consumer<FeedRecord> consumer) {
+  public void divertHistory(Consumer<FeedRecord> consumer) {
     history.divertTo(consumer);
   }
 
   /** See {@link EntryApplier#reopenSplitPurge}. */
-  synchronized void reopenSplitPurge() {
+  public synchronized void reopenSplitPurge() {
     database.use("open a purge of shard " + shard, db -> {
       entries.reopenSplitPurge(db);
       return null;
@@ -248,7 +250,7 @@ final class RocksStore implements ShardStore {
   }
 
   /** See {@link EntryApplier#leap}. */
-  synchronized void leap(long revisions) {
+  public synchronized void leap(long revisions) {
     database.use("skip revisions of shard " + shard, db -> {
       entries.leap(db, revisions);
       return null;
@@ -287,7 +289,7 @@ final class RocksStore implements ShardStore {
   }
 
   /** Returns the date that the store has kept of its last entry, or none. */
-  long dateMs() {
+  public long dateMs() {
     return memory().applied().dateMs();
   }
 
@@ -301,11 +303,8 @@ final class RocksStore implements ShardStore {
     return memory().hold().state();
   }
 
-  /**
-   * Returns whether the write of a message's turn is likely to be refused now. The log's clock cannot tell, because it
-   * stands still in an idle shard.
-   */
-  boolean holdsMessages() {
+  @Override
+  public boolean holdsMessages() {
     Deadline end = holdEnd;
     return end != null && !end.hasPassed();
   }
@@ -341,22 +340,16 @@ final class RocksStore implements ShardStore {
     }
   }
 
-  /**
-   * Checks that the shard holds a partition. To be called after a read: if the partition has left the shard before the
-   * read, the shard's arc shows it by then.
-   *
-   * @param stored a stored key of the partition, or its prefix
-   * @throws io.borough.error.UnavailableException {@code PARTITION_MOVED}
-   */
-  void ensureHeld(byte[] stored) {
+  @Override
+  public void ensureHeld(byte[] stored) {
     Arc held = memory().arc();
     if (held != null && !KeyLayout.isWithin(held, stored)) {
       throw ErrorCode.PARTITION_MOVED.failure("the partition does not belong to shard " + shard);
     }
   }
 
-  /** Checks that the shard holds all that a feed reads. */
-  void ensureHeld(FeedScope scope) {
+  @Override
+  public void ensureHeld(FeedScope scope) {
     history.ensureHolds(scope);
   }
 
@@ -370,8 +363,8 @@ final class RocksStore implements ShardStore {
     return memory().timers().nextMs();
   }
 
-  /** Returns the timers by the time at which they run next. */
-  ExpiryIndex timers() {
+  @Override
+  public ExpiryIndex timers() {
     return memory().timers();
   }
 
@@ -398,8 +391,8 @@ final class RocksStore implements ShardStore {
     return delayedMessages().nextMs();
   }
 
-  /** Returns the delayed messages by the time at which they are due. */
-  ExpiryIndex delayedMessages() {
+  @Override
+  public ExpiryIndex delayedMessages() {
     return memory().delayedMessages();
   }
 
@@ -409,8 +402,13 @@ final class RocksStore implements ShardStore {
   }
 
   @Override
+  public FloorApplier floors() {
+    return memory().floors();
+  }
+
+  @Override
   public long markRevision() {
-    return memory().floors().markRevision();
+    return floors().markRevision();
   }
 
   @Override
@@ -636,7 +634,7 @@ final class RocksStore implements ShardStore {
    * @param keys as they are stored
    * @return the results in the order of the keys
    */
-  List<ReadResult> getMany(List<byte[]> keys) {
+  public List<ReadResult> getMany(List<byte[]> keys) {
     return getMany(keys, ReadBounds.NONE);
   }
 
@@ -709,13 +707,13 @@ final class RocksStore implements ShardStore {
   }
 
   /** Opens an export of the current state. */
-  synchronized ExportCursor export(ExportOpen request, int pageBytes, BusId owner) {
+  public synchronized ExportCursor export(ExportOpen request, int pageBytes, BusId owner) {
     settle(JournalLayout.values()); // no entry is applied from here to the snapshot, so the counts belong to it
     return onCurrent(current -> new ExportCursor(current, request, pageBytes, owner, e -> failed(current, e)));
   }
 
-  /** Opens a feed's snapshot of the current state. */
-  FeedSnapshotCursor feedSnapshot(FeedSnapshotOpen request, int pageBytes, BusId owner) {
+  @Override
+  public FeedSnapshotCursor feedSnapshot(FeedSnapshotOpen request, int pageBytes, BusId owner) {
     return onCurrent(current -> new FeedSnapshotCursor(current, request, pageBytes, owner, e -> failed(current, e)));
   }
 
@@ -747,8 +745,8 @@ final class RocksStore implements ShardStore {
     database.cancelCompactions();
   }
 
-  /** Reads the current database. If an install replaces it meanwhile, reads the new one. */
-  <T> T onCurrent(Function<GuardedRocksDb, T> reading) {
+  @Override
+  public <T> T onCurrent(Function<GuardedRocksDb, T> reading) {
     while (true) {
       BoroughException broken = failure;
       if (broken != null) {

@@ -2,7 +2,7 @@ package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
@@ -13,10 +13,18 @@ import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.apply.SessionTable;
+import io.borough.verticles.storage.erasure.ErasureQuery;
+import io.borough.verticles.storage.feed.FeedQueries;
 import io.borough.verticles.storage.feed.FeedServer;
+import io.borough.verticles.storage.inventory.PendingQuery;
+import io.borough.verticles.storage.outbox.OutboxQueries;
+import io.borough.verticles.storage.query.QueryTable;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import io.borough.verticles.storage.rocks.StoreFolder;
 import io.borough.verticles.storage.rocks.TableVerifier;
+import io.borough.verticles.storage.task.TaskQueries;
+import io.borough.verticles.storage.timer.TimerQueries;
+import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -132,7 +140,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   }
 
   /** Returns a shard's store, or null when it is not open. */
-  RocksStore find(ShardId shard) {
+  public RocksStore find(ShardId shard) {
     return stores.get(shard);
   }
 
@@ -207,6 +215,16 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   /** Returns what answers the polls of feeds from the stores' histories. */
   FeedServer feeds() {
     return feeds;
+  }
+
+  /** Lets each feature add the queries of its records. */
+  void addFeatureQueries(QueryTable<RocksStore> table, Vertx vertx) {
+    TimerQueries.addTo(table);
+    OutboxQueries.addTo(table);
+    TaskQueries.addTo(table);
+    ErasureQuery.addTo(table);
+    PendingQuery.addTo(table);
+    new FeedQueries(vertx, feeds).addTo(table);
   }
 
   /** Returns the open scans of all stores. */

@@ -7,6 +7,7 @@ import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.query.SnapshotCursor;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.vertx.core.buffer.Buffer;
@@ -54,17 +55,17 @@ final class ScanCursor extends SnapshotCursor {
   }
 
   @Override
-  boolean held() {
+  public boolean held() {
     return request.hold();
   }
 
   @Override
-  ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException {
+  protected ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException {
     return read(db, id, seek, pageEntries, false);
   }
 
   @Override
-  ScanPage readLarge(RocksDB db, long id, Buffer seek, int entries) throws RocksDBException {
+  protected ScanPage readLarge(RocksDB db, long id, Buffer seek, int entries) throws RocksDBException {
     return request.keys() && request.values() ? read(db, id, seek, entries, true) : read(db, id, seek);
   }
 

@@ -4,7 +4,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.ScanNext;
@@ -12,6 +11,8 @@ import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
 import io.borough.options.StorageOptions;
+import io.borough.verticles.storage.query.QueryTable;
+import io.borough.verticles.storage.query.SnapshotCursor;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashSet;
@@ -76,9 +77,9 @@ final class ScanRegistry {
     return open(() -> store.export(request, pageBytes, owner));
   }
 
-  /** Opens the snapshot of a feed, which counts as a scan from then on, and reads its first page. */
-  ScanPage open(RocksStore store, FeedSnapshotOpen request, BusId owner) {
-    return open(() -> store.feedSnapshot(request, pageBytes, owner));
+  /** Opens the cursor of a feature, which counts as a scan from then on, and reads its first page. */
+  <M> ScanPage open(QueryTable.Opening<RocksStore, M> opening, RocksStore store, M request, BusId owner) {
+    return open(() -> opening.open(store, request, pageBytes, owner));
   }
 
   /** Frees a scan's place, and returns the scan that was removed to make room on standby. */

@@ -3,29 +3,12 @@ package io.borough.verticles.storage;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.Ack;
-import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
-import io.borough.impl.message.FeedMessages.FeedHeadRequest;
-import io.borough.impl.message.FeedMessages.FeedPoll;
-import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
-import io.borough.impl.message.FeedMessages.RecentWritesRequest;
-import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
-import io.borough.impl.message.OutboxListMessages.OutboxRequest;
-import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
-import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
-import io.borough.impl.message.OutboxMessages.BatchesRequest;
-import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
-import io.borough.impl.message.OutboxMessages.FloorRequest;
-import io.borough.impl.message.OutboxMessages.MarksRequest;
-import io.borough.impl.message.OutboxMessages.QueuesRequest;
-import io.borough.impl.message.OutboxMessages.StoredMarksRequest;
-import io.borough.impl.message.PendingMessages.PendingRequest;
-import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.Service;
+import io.borough.impl.message.ShardRead;
 import io.borough.impl.message.StorageMessages.CompactRequest;
-import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
-import io.borough.impl.message.StorageMessages.OldestTimersRequest;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.message.StorageMessages.ReadRequest;
@@ -34,11 +17,6 @@ import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.SizeRequest;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
-import io.borough.impl.message.StorageMessages.StoredTimerRequest;
-import io.borough.impl.message.StorageMessages.TimersRequest;
-import io.borough.impl.message.TaskMessages.DueTasksRequest;
-import io.borough.impl.message.TaskMessages.FindTask;
-import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
@@ -46,7 +24,7 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StorageOptions;
-import io.borough.verticles.storage.feed.FeedServer;
+import io.borough.verticles.storage.query.QueryTable;
 import io.borough.verticles.storage.rocks.ReadBounds;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -58,7 +36,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Reads this node's stores for requests. Reads that the Raft side forwards have passed its barrier.
@@ -85,7 +66,7 @@ public final class StorageVerticle extends VerticleBase {
   private final StoreQueries requests;
   private final long firstScrubMs;
   private final Map<ShardId, List<Inbound<ReadRequest>>> gathered = new LinkedHashMap<>(); // of the batch, by shard
-  private final List<Inbound<MarksRequest>> gatheredMarks = new ArrayList<>(); // likewise, of all shards
+  private final List<Runnable> atBatchEnd = new ArrayList<>(); // each reads what one query has gathered
   private WorkerExecutor readers;
   private WorkerExecutor scanners;
   private WorkerExecutor compactors;
@@ -93,7 +74,6 @@ public final class StorageVerticle extends VerticleBase {
   private StoreScrubber scrubber;
   private long scrub = -1; // no timer: the ids of Vert.x begin at 0
   private long sweep = -1;
-  private long pollSweep = -1; // runs while polls of feeds are open
   private int waitingRequests;
   private int waitingCompactions;
   private Promise<Void> stopping; // completes when no work is left; null while running
@@ -134,43 +114,21 @@ public final class StorageVerticle extends VerticleBase {
   }
 
   private MessageDispatcher dispatcher() {
-    return new MessageDispatcher(Service.STORAGE)
+    MessageDispatcher table = new MessageDispatcher(Service.STORAGE)
         .refusing(() -> stopping == null ? null : ErrorCode.STOPPED.failure("this node is stopping"))
         .onForwarded(ReadRequest.class, this::gather)
         .onForwarded(ScanOpen.class, byScanner(requests::openScan))
         .onForwarded(ExportOpen.class, byScanner(requests::openExport))
-        .onForwarded(TimersRequest.class, byScanner(requests::timers))
         .onForwarded(PartitionsRequest.class, byScanner(requests::partitions))
-        .onForwarded(OutboxRequest.class, byScanner(requests::outbox))
-        .onForwarded(DeadLettersRequest.class, byScanner(requests::deadLetters))
-        .onForwarded(OutboxesRequest.class, byScanner(requests::outboxes))
-        .onForwarded(StoredErasuresRequest.class, byScanner(requests::erasures))
-        .onForwarded(PendingRequest.class, byScanner(requests::pending))
-        .onForwarded(SchedulesRequest.class, byScanner(requests::schedules))
-        .onForwarded(FeedSnapshotOpen.class, byScanner(requests::openFeedSnapshot))
-        .onForwarded(FeedHeadRequest.class, requests::feedHead)
-        .onForwarded(RecentWritesRequest.class, byScanner(requests::recentWrites))
-        .on(FeedPoll.class, this::poll)
-        .on(QueueAgesRequest.class, byScanner(requests::queueAges))
         .on(ScanNext.class, byScanner(requests::nextPage))
         .on(ScanClose.class, this::closeScan)
         .on(SizeRequest.class, byReader(requests::size))
         .on(StoredReplyRequest.class, byReader(requests::storedReply))
-        .on(StoredTimerRequest.class, byReader(requests::storedTimer))
-        .on(DueTimersRequest.class, byReader(requests::dueTimers)) // no timer waits for a slow scan
-        .on(OldestTimersRequest.class, byReader(requests::oldestTimers))
-        .on(MarksRequest.class, gatheredMarks::add)
-        .on(StoredMarksRequest.class, byScanner(requests::storedMarks))
-        .onForwarded(FloorRequest.class, byScanner(requests::floor))
-        .on(BatchesRequest.class, byReader(requests::batches))
-        .on(QueuesRequest.class, byReader(requests::queues))
-        .on(DueMessagesRequest.class, byReader(requests::dueMessages))
-        .on(DueTasksRequest.class, byReader(requests::dueTasks))
-        .on(FindTask.class, byReader(requests::findTask))
-        .on(StoredTasksRequest.class, byScanner(requests::storedTasks))
         .on(PropertyRequest.class, byReader(requests::property))
         .on(CompactRequest.class, this::compact)
         .onBatchEnd(this::readGathered);
+    stores.addFeatureQueries(new FeatureRows(table), vertx);
+    return table;
   }
 
   private void gather(Inbound<ReadRequest> inbound) {
@@ -178,11 +136,7 @@ public final class StorageVerticle extends VerticleBase {
   }
 
   private void readGathered() {
-    if (!gatheredMarks.isEmpty()) {
-      List<Inbound<MarksRequest>> marks = List.copyOf(gatheredMarks);
-      gatheredMarks.clear();
-      read(marks, some -> some.forEach(requests::marks));
-    }
+    atBatchEnd.forEach(Runnable::run);
     if (!gathered.isEmpty()) {
       Map<ShardId, List<Inbound<ReadRequest>>> batch = new LinkedHashMap<>(gathered);
       gathered.clear(); // first: a read that throws fails its batch, and must not be read again with the next
@@ -212,21 +166,6 @@ public final class StorageVerticle extends VerticleBase {
       refuse(asked, ErrorCode.OVERLOADED.failure(waitingRequests + " requests wait for the disk"));
     } else {
       run(workers, asked, task);
-    }
-  }
-
-  private void poll(Inbound<FeedPoll> inbound) {
-    stores.feeds().poll(inbound);
-    if (pollSweep < 0) {
-      pollSweep = vertx.setPeriodic(FeedServer.SWEEP_MS, timer -> sweepPolls());
-    }
-  }
-
-  private void sweepPolls() {
-    stores.feeds().releaseDue();
-    if (!stores.feeds().hasOpenPolls()) {
-      vertx.cancelTimer(pollSweep);
-      pollSweep = -1;
     }
   }
 
@@ -312,7 +251,6 @@ public final class StorageVerticle extends VerticleBase {
     stopping = Promise.promise();
     vertx.cancelTimer(sweep);
     vertx.cancelTimer(scrub);
-    vertx.cancelTimer(pollSweep);
     stores.cancelCompactions();
     long cancelling = vertx.setPeriodic(CANCEL_AGAIN_MS, timer -> stores.cancelCompactions()); // also new ones
     stopWhenIdle();
@@ -325,5 +263,56 @@ public final class StorageVerticle extends VerticleBase {
           vertx.cancelTimer(cancelling);
           return Future.join(readers.close(), scanners.close(), compactors.close(), scrubbers.close());
         });
+  }
+
+  /** Adds the rows of features to this verticle's table. */
+  private final class FeatureRows implements QueryTable<RocksStore> {
+    private final MessageDispatcher table;
+
+    FeatureRows(MessageDispatcher table) {
+      this.table = table;
+    }
+
+    @Override
+    public <M extends WireMessage> void add(
+        Class<M> type, Function<M, ShardId> shard, Effort effort, BiFunction<RocksStore, M, WireMessage> query) {
+      Consumer<Inbound<M>> task = inbound -> requests.query(inbound, shard, effort, query);
+      addHandler(type, switch (effort) {
+        case MEMORY -> task::accept;
+        case LOOKUP -> byReader(task);
+        case GATHERED -> gathering(task);
+        case WALK, PAGE -> byScanner(task);
+      });
+    }
+
+    private <M extends WireMessage> Handler<Inbound<M>> gathering(Consumer<Inbound<M>> task) {
+      List<Inbound<M>> asked = new ArrayList<>();
+      atBatchEnd.add(() -> {
+        List<Inbound<M>> batch = List.copyOf(asked);
+        asked.clear();
+        read(batch, some -> some.forEach(task));
+      });
+      return asked::add;
+    }
+
+    @Override
+    public <M extends ShardRead> void addCursor(
+        Class<M> type, Opening<RocksStore, M> opening, BiConsumer<RocksStore, M> ensureHeld) {
+      addHandler(type, byScanner(inbound -> requests.openCursor(inbound, opening, ensureHeld)));
+    }
+
+    @Override
+    public <M extends WireMessage> void addHandler(Class<M> type, Handler<Inbound<M>> handler) {
+      if (ShardRead.class.isAssignableFrom(type)) {
+        table.onForwarded(type, handler);
+      } else {
+        table.on(type, handler);
+      }
+    }
+
+    @Override
+    public Ticker ticker() {
+      return messenger.ticker();
+    }
   }
 }

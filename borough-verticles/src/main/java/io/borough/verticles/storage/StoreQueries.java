@@ -6,28 +6,9 @@ import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
-import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
-import io.borough.impl.message.FeedMessages.FeedHead;
-import io.borough.impl.message.FeedMessages.FeedHeadRequest;
-import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
-import io.borough.impl.message.FeedMessages.RecentWrites;
-import io.borough.impl.message.FeedMessages.RecentWritesRequest;
-import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
-import io.borough.impl.message.OutboxListMessages.OutboxRequest;
-import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
-import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
-import io.borough.impl.message.OutboxMessages.BatchesRequest;
-import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
-import io.borough.impl.message.OutboxMessages.FloorRequest;
-import io.borough.impl.message.OutboxMessages.MarksRequest;
-import io.borough.impl.message.OutboxMessages.QueuesRequest;
-import io.borough.impl.message.OutboxMessages.StoredMarksRequest;
-import io.borough.impl.message.PendingMessages.PendingRequest;
-import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
+import io.borough.impl.message.ShardRead;
 import io.borough.impl.message.StorageMessages.CompactRequest;
-import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
-import io.borough.impl.message.StorageMessages.OldestTimersRequest;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.PropertyReply;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
@@ -40,19 +21,19 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.message.StorageMessages.SizeReply;
 import io.borough.impl.message.StorageMessages.SizeRequest;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
-import io.borough.impl.message.StorageMessages.StoredTimerRequest;
-import io.borough.impl.message.StorageMessages.TimersRequest;
-import io.borough.impl.message.TaskMessages.DueTasksRequest;
-import io.borough.impl.message.TaskMessages.FindTask;
-import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.query.PartitionQueries;
+import io.borough.verticles.storage.query.QueryTable;
+import io.borough.verticles.storage.query.QueryTable.Effort;
 import io.borough.verticles.storage.rocks.ReadBounds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -160,102 +141,9 @@ final class StoreQueries {
     });
   }
 
-  void storedTimer(Inbound<StoredTimerRequest> inbound) {
-    answer(inbound, request -> TimerQueries.firstStored(store(request.shard()), request));
-  }
-
-  void marks(Inbound<MarksRequest> inbound) {
-    answer(inbound, request -> OutboxQueries.marks(store(request.shard()), request));
-  }
-
-  void storedMarks(Inbound<StoredMarksRequest> inbound) {
-    answer(inbound, request -> FloorQueries.marks(store(request.shard()), request));
-  }
-
-  void floor(Inbound<FloorRequest> inbound) {
-    answer(inbound, request -> FloorQueries.floor(store(request.shard()), request));
-  }
-
-  void batches(Inbound<BatchesRequest> inbound) {
-    answer(inbound, request -> OutboxQueries.batches(store(request.shard()), request));
-  }
-
-  void queues(Inbound<QueuesRequest> inbound) {
-    answer(inbound, request -> OutboxQueries.queues(store(request.shard()), request));
-  }
-
-  void dueMessages(Inbound<DueMessagesRequest> inbound) {
-    answer(inbound, request -> OutboxQueries.due(store(request.shard()), request));
-  }
-
-  void dueTasks(Inbound<DueTasksRequest> inbound) {
-    answer(inbound, request -> TaskQueries.due(store(request.shard()), request));
-  }
-
-  void findTask(Inbound<FindTask> inbound) {
-    answer(inbound, request -> TaskQueries.find(store(request.shard()), request));
-  }
-
-  void storedTasks(Inbound<StoredTasksRequest> inbound) {
-    answer(inbound, asked -> TaskQueries.list(store(asked.request().shard()), asked.request()));
-  }
-
-  void dueTimers(Inbound<DueTimersRequest> inbound) {
-    answer(inbound, request -> TimerQueries.due(store(request.shard()), request));
-  }
-
-  void oldestTimers(Inbound<OldestTimersRequest> inbound) {
-    answer(inbound, request -> TimerQueries.oldest(store(request.shard()), request));
-  }
-
   /** Answers with names of the shard's partitions. */
   void partitions(Inbound<PartitionsRequest> inbound) {
     answer(inbound, request -> PartitionQueries.list(store(request.shard()), request, inbound.ticker()));
-  }
-
-  /** Answers with the next timers of a partition. */
-  void timers(Inbound<TimersRequest> inbound) {
-    answer(inbound, request -> {
-      ensureRoom(inbound);
-      RocksStore store = store(request.shard());
-      ScanPage page = TimerQueries.list(store, request);
-      store.ensureHeld(KeyLayout.prefix(request.partition()));
-      return page;
-    });
-  }
-
-  void outbox(Inbound<OutboxRequest> inbound) {
-    answer(inbound, request -> {
-      ensureRoom(inbound);
-      return OutboxPages.messages(store(request.shard()), request);
-    });
-  }
-
-  void deadLetters(Inbound<DeadLettersRequest> inbound) {
-    answer(inbound, request -> {
-      ensureRoom(inbound);
-      return OutboxPages.deadLetters(store(request.shard()), request);
-    });
-  }
-
-  void queueAges(Inbound<QueueAgesRequest> inbound) {
-    answer(inbound, request -> OutboxSummaries.ages(store(request.shard()), request));
-  }
-
-  void outboxes(Inbound<OutboxesRequest> inbound) {
-    answer(inbound, request -> OutboxSummaries.list(store(request.shard()), request, inbound.ticker()));
-  }
-
-  void erasures(Inbound<StoredErasuresRequest> inbound) {
-    answer(inbound, asked -> ErasureQuery.list(store(asked.request().shard()), asked.request()));
-  }
-
-  void schedules(Inbound<SchedulesRequest> inbound) {
-    answer(inbound, request -> ScheduleQuery.page(store(request.shard()), request, inbound.ticker()));
-  }
-
-  void pending(Inbound<PendingRequest> inbound) {
-    answer(inbound, request -> PendingQuery.page(store(request.shard()), request, inbound.ticker()));
   }
 
   /** Opens a scan and answers with its first page. */
@@ -270,33 +158,22 @@ final class StoreQueries {
     open(inbound, request.shard(), request.partition(), store -> stores.scans().open(store, request, inbound.from()));
   }
 
-  /** Opens the snapshot of a feed and answers with its first page. */
-  void openFeedSnapshot(Inbound<FeedSnapshotOpen> inbound) {
-    FeedSnapshotOpen request = inbound.message();
-    open(inbound, request.shard(), store -> store.ensureHeld(request.scope()),
-        store -> stores.scans().open(store, request, inbound.from()));
+  /** Opens the cursor of a feature and answers with its first page. */
+  <M extends ShardRead> void openCursor(
+      Inbound<M> inbound, QueryTable.Opening<RocksStore, M> opening, BiConsumer<RocksStore, M> ensureHeld) {
+    M request = inbound.message();
+    open(inbound, request.shard(), store -> ensureHeld.accept(store, request),
+        store -> stores.scans().open(opening, store, request, inbound.from()));
   }
 
-  /** Answers with a partition's last writes. */
-  void recentWrites(Inbound<RecentWritesRequest> inbound) {
+  /** Answers with the result of a feature's query. */
+  <M extends WireMessage> void query(
+      Inbound<M> inbound, Function<M, ShardId> shard, Effort effort, BiFunction<RocksStore, M, WireMessage> query) {
     answer(inbound, request -> {
-      ensureRoom(inbound);
-      RocksStore store = store(request.shard());
-      RecentWrites writes = stores.feeds().recentWrites(request);
-      store.ensureHeld(KeyLayout.prefix(request.partition()));
-      return writes;
-    });
-  }
-
-  /** Answers with the store's last revision. Does not block. */
-  void feedHead(Inbound<FeedHeadRequest> inbound) {
-    answer(inbound, request -> {
-      RocksStore store = store(request.shard());
-      long revision = store.revision();
-      if (request.scope() != null) {
-        request.scope().ensureHeldBy(store.arc()); // after the read, which may have found a revision after a split
+      if (effort == Effort.PAGE) {
+        ensureRoom(inbound);
       }
-      return new FeedHead(revision);
+      return query.apply(store(shard.apply(request)), request);
     });
   }
 
@@ -341,7 +218,6 @@ final class StoreQueries {
     }
   }
 
-  /** Closes a scan, even after the request's deadline, because the scan holds resources of this node. */
   void size(Inbound<SizeRequest> inbound) {
     answer(inbound, size -> {
       RocksStore store = store(size.shard());

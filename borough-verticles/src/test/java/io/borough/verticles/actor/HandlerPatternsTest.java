@@ -13,7 +13,7 @@ import io.borough.Turn;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
-import io.borough.verticles.actor.admission.RequestLimit;
+import io.borough.verticles.admission.RequestLimit;
 import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.HandlerVerticle;
 import io.vertx.core.DeploymentOptions;

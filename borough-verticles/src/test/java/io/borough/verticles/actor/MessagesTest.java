@@ -18,7 +18,7 @@ import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
-import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.outbox.StoredMessage;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.command.GeneratedId;

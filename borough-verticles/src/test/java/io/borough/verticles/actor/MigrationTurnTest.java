@@ -10,7 +10,7 @@ import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ReadReply;
-import io.borough.impl.message.StorageMessages.StoredTimerRequest;
+import io.borough.impl.message.timer.TimerMessages.StoredTimerRequest;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.MessageDispatcher;

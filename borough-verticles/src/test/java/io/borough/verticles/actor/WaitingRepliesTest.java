@@ -13,7 +13,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
-import io.borough.verticles.actor.reply.ReplyForecast;
+import io.borough.verticles.admission.ReplyForecast;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

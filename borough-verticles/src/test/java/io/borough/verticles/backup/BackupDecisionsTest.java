@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.message.backup.BackupMessages.Checkpointed;
 import io.borough.impl.node.UnusedOptions;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;

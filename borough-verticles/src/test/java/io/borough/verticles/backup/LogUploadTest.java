@@ -3,7 +3,7 @@ package io.borough.verticles.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.borough.impl.message.BackupMessages.CutShard;
+import io.borough.impl.message.backup.BackupMessages.CutShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.raft.log.KeptLog;

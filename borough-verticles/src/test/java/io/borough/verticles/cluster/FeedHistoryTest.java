@@ -12,7 +12,7 @@ import io.borough.error.ErrorCode;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
-import io.borough.verticles.storage.history.FeedLogs;
+import io.borough.verticles.storage.feed.history.FeedLogs;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.borough.verticles.cluster;
 
-import io.borough.impl.client.partition.BlobClientTest;
+import io.borough.impl.client.blob.BlobClientTest;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SecondTier;
 import io.borough.testing.SmokeTest;

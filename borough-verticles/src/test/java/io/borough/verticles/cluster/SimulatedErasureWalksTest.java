@@ -3,7 +3,7 @@ package io.borough.verticles.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.impl.message.ErasureMessages.ErasureList;
+import io.borough.impl.message.erasure.ErasureMessages.ErasureList;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.OwnPartitions;

@@ -16,11 +16,11 @@ import io.borough.error.Failures;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.WriteId;
-import io.borough.impl.message.ErasureMessages.ErasureList;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.StatusMessages.CalledMethod;
 import io.borough.impl.message.StatusMessages.FailedCall;
+import io.borough.impl.message.erasure.ErasureMessages.ErasureList;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
@@ -247,7 +247,7 @@ class SimulatedErasuresTest {
 
   private static LastFailures failInBothHalves(SimulatedNode node) {
     LastFailures failures = new LastFailures(node.messenger().ticker());
-    node.shards().alsoPurge(failures);
+    node.shards().features().alsoPurge(failures);
     Stream.of(LOWER, UPPER).forEach(name -> failures.add(new CalledMethod("customer/*", "pay", "request"), name,
         new IllegalStateException(), node.messenger().ticker().nanos(), 0));
     return failures;

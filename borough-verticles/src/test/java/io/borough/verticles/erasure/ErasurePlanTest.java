@@ -2,9 +2,9 @@ package io.borough.verticles.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.command.OpenErasure;
-import io.borough.impl.message.PurgeMessages.PurgeState;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.message.PurgeReason;
+import io.borough.impl.message.erasure.PurgeMessages.PurgeState;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;

@@ -4,9 +4,9 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.borough.impl.message.BackupMessages.CheckpointRequest;
-import io.borough.impl.message.BackupMessages.CutShard;
 import io.borough.impl.message.RaftMessages.OpenGroup;
+import io.borough.impl.message.backup.BackupMessages.CheckpointRequest;
+import io.borough.impl.message.backup.BackupMessages.CutShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.NodeTest;

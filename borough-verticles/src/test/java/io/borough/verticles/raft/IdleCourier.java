@@ -1,9 +1,9 @@
 package io.borough.verticles.raft;
 
-import io.borough.impl.message.OutboxMessages.Delivered;
-import io.borough.impl.message.OutboxMessages.FloorPage;
-import io.borough.impl.message.OutboxMessages.FloorRequest;
-import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.message.outbox.OutboxMessages.Delivered;
+import io.borough.impl.message.outbox.OutboxMessages.FloorPage;
+import io.borough.impl.message.outbox.OutboxMessages.FloorRequest;
+import io.borough.impl.message.outbox.OutboxMessages.QueuedMessage;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.shard.outbox.Courier;
 import io.vertx.core.Future;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.impl.message.MessageSamples;
-import io.borough.impl.message.MessageType;
-import io.borough.impl.message.MessageType.Sender;
 import io.borough.impl.message.RaftMessages.ReplicaDiverged;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.SplitMessages.CheckRoom;
 import io.borough.impl.message.SplitMessages.PrepareSeed;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.MessageType;
+import io.borough.impl.transport.MessageType.Sender;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireReader;

@@ -9,14 +9,13 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.client.task.TaskSettings;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.Ack;
-import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -30,6 +29,7 @@ import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
+import io.borough.impl.message.timer.TimerMessages.FireTimer;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
@@ -48,13 +48,14 @@ import io.borough.verticles.FakeBus;
 import io.borough.verticles.access.AuditLog;
 import io.borough.verticles.access.HandshakeGuard;
 import io.borough.verticles.access.MessageRefusals;
-import io.borough.verticles.attempt.TaskAttempt;
 import io.borough.verticles.raft.peer.PeerAddressRegistry;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
+import io.borough.verticles.statemachine.task.TaskAttempt;
 import io.borough.verticles.storage.RocksStores;
 import io.borough.verticles.storage.StorageVerticle;
 import io.borough.verticles.storage.rocks.ReadBounds;
@@ -223,10 +224,10 @@ public final class TestNode implements PeerDirectory {
         new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes, 0,
             snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, messenger.ticker(), clock, handshakes,
             refusals),
-        messenger, wrapped(), this, routes, new IdleCourier(),
+        messenger, wrapped(), this, routes, new ShardFeatures.Setup(new IdleCourier(),
         new TaskFunctions(name -> null, name -> false,
             (task, leads) -> TaskAttempt.of(Future.failedFuture("no tasks run here")), () -> false,
-            List::of, () -> Future.succeededFuture(TaskSettings.NONE), () -> null));
+            List::of, () -> Future.succeededFuture(TaskSettings.NONE), () -> null)));
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));

@@ -16,7 +16,7 @@ import io.borough.ViewFunction;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
-import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;

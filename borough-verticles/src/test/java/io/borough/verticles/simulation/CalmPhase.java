@@ -16,9 +16,9 @@ import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.log.StoreAudit;
 import io.borough.verticles.simulation.loop.Life;
-import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.statemachine.outbox.OutboxTotals;
 import io.borough.verticles.storage.StoredRecords;
 import io.borough.verticles.storage.format.KeySpace;
 import java.nio.file.Path;
@@ -138,7 +138,7 @@ public final class CalmPhase {
       require.accept(NodeTurns.metricsOf(node.borough()).oldest(0, 1).isEmpty(), () -> node + " has an open turn");
       node.shards().registerMetrics((name, description, value) -> require.accept(
           !WORK_GAUGES.contains(name) || value.getAsLong() == 0, () -> node + " has a value for " + name));
-      require.accept(node.shards().lateWork().equals(LateWork.NONE), () -> node + " has " + node.shards().lateWork());
+      require.accept(node.shards().features().lateWork().equals(LateWork.NONE), () -> node + " has " + node.shards().features().lateWork());
       require.accept(ring.isUp(node.nodeId()), () -> node + " is not UP in the ring");
       ring.shards().forEach(row -> require.accept(
           row.replicas().contains(node.nodeId()) == (node.shards().replicas().of(row.groupId()) != null),

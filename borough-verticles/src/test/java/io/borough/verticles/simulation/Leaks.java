@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 final class Leaks {
   private static final List<String> CHECKED = Stream.concat(Stream.of(Chores.class.getName()),
-      Stream.of("shard", "storage", "handler", "actor", "backup", "erasure")
+      Stream.of("shard", "storage", "handler", "actor", "admission", "backup", "erasure")
           .map(name -> "io.borough.verticles." + name + "."))
       .toList();
   private static final Pattern WALKED = Pattern.compile("io\\.borough\\.(?!.*\\.(simulation|kit)\\.).*");
@@ -59,7 +59,7 @@ final class Leaks {
       // Estimates, gauges and tables of a fixed size.
       "RecentReads", "ReplyForecast", "WritePipeline.peakPending", "CommandBatcher.(riderSweeps|allowedLevel)",
       "DiskSpaceGuard", "RaftMetrics.(led|held)", "TurnMetrics.ends", "WriteShares.classes",
-      "ShardService.(polls|duties)",
+      "ShardService.(polls|duties)", "ShardFeatures.all", "StorageVerticle.atBatchEnd",
       // A view always has a poll open, and a scan whose page was lost stays open until it is idle for too long.
       "WaitingPolls", "OpenPoll", "FeedServer.open", "ScanRegistry.(open|standby)", "(Scan|Export|FeedSnapshot)Cursor",
       "PartitionWalk", "GuardedRocksDb.snapshots");

@@ -2,7 +2,7 @@ package io.borough.verticles.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.ApplicationFigures;
 import io.borough.impl.message.StatusMessages.BusyThread;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.OutboxMessage;
 import io.borough.Payload;
 import io.borough.Turn;
-import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.StatusRequest;
 import io.borough.info.RingInfo;
@@ -162,7 +162,7 @@ class SimulatedLagsTest {
         }))).start(1);
     planWork();
     cluster.runFor(OutboxMessage.STUCK_AGE.plusSeconds(10));
-    assertThat(cluster.node(0).shards().stuckQueues().count()).isOne();
+    assertThat(cluster.node(0).shards().features().stuckQueues().count()).isOne();
     assertThat(concerns()).isEmpty();
 
     cluster.await(cluster.node(0).call(node -> node.request("p/other", BODY)));

@@ -2,7 +2,7 @@ package io.borough.verticles.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.task.TaskSettings;
 import io.borough.info.RingInfo;
 import io.borough.info.ShardInfo;
 import io.borough.testing.UnitTest;

@@ -19,7 +19,7 @@ import io.borough.verticles.entry.CommandBatch;
 import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.entry.CommandResult.Status;
 import io.borough.verticles.entry.LogEntry;
-import io.borough.verticles.storage.apply.ExpiryIndex;
+import io.borough.verticles.storage.batch.ExpiryIndex;
 import io.borough.verticles.storage.format.KeyLayout;
 import java.nio.file.Path;
 import java.util.HexFormat;

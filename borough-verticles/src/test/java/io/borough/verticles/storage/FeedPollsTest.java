@@ -19,16 +19,16 @@ import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.memory.MemoryPlan;
-import io.borough.impl.message.ChangeReader;
-import io.borough.impl.message.FeedMessages.FeedPage;
-import io.borough.impl.message.FeedMessages.FeedPoll;
-import io.borough.impl.message.FeedMessages.FeedScope;
-import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
-import io.borough.impl.message.FeedMessages.RecentWrite;
-import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.message.feed.ChangeReader;
+import io.borough.impl.message.feed.FeedMessages.FeedPage;
+import io.borough.impl.message.feed.FeedMessages.FeedPoll;
+import io.borough.impl.message.feed.FeedMessages.FeedScope;
+import io.borough.impl.message.feed.FeedMessages.FeedSnapshotOpen;
+import io.borough.impl.message.feed.FeedMessages.RecentWrite;
+import io.borough.impl.message.feed.FeedMessages.RecentWritesRequest;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
@@ -46,8 +46,8 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.DirectMessenger.Asked;
 import io.borough.verticles.storage.feed.FeedServer;
 import io.borough.verticles.storage.feed.FeedWindow;
+import io.borough.verticles.storage.feed.history.FeedLogs;
 import io.borough.verticles.storage.format.KeyLayout;
-import io.borough.verticles.storage.history.FeedLogs;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -260,7 +260,8 @@ class FeedPollsTest extends OpenStore {
   }
 
   private long openSnapshot(FeedScope scope, String afterPartition, Buffer afterKey) {
-    return stores.scans().open(store, new FeedSnapshotOpen(scope, afterPartition, afterKey), new BusId("reader.1"))
+    return stores.scans().open(RocksStore::feedSnapshot, store, new FeedSnapshotOpen(scope, afterPartition, afterKey),
+        new BusId("reader.1"))
         .scanId();
   }
 

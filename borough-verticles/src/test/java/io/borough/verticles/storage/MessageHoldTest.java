@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.impl.command.Command;
-import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OutboxChange;
-import io.borough.impl.message.OutboxMessages.MarksRequest;
+import io.borough.impl.command.outbox.MessageHold;
+import io.borough.impl.message.outbox.OutboxMessages.MarksRequest;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.entry.CommandResult.Status;
 import io.borough.verticles.entry.LogEntry;
+import io.borough.verticles.storage.outbox.OutboxQueries;
+import io.borough.verticles.storage.stopped.StoreSeed;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

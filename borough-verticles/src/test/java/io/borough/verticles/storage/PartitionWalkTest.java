@@ -11,6 +11,7 @@ import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.storage.query.PartitionQueries;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Payload;
-import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.outbox.StoredMessage;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.OutboxChange;
@@ -18,6 +18,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
+import io.borough.verticles.storage.stopped.StoreSeed;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What {@link StoreVerifier} says of a store at each step of a split. */
+/** What {@code StoreVerifier} says of a store at each step of a split. */
 @UnitTest
 class SplitVerificationTest extends OpenStore {
   private static final int LEVEL = FeatureLevel.NEWEST;

@@ -17,6 +17,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.storage.query.PartitionQueries;
 import io.vertx.core.buffer.Buffer;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.entry.CommandResult.Status;
 import io.borough.verticles.entry.LogEntry;
-import io.borough.verticles.storage.apply.ExpiryIndex;
+import io.borough.verticles.storage.batch.ExpiryIndex;
 import io.borough.verticles.storage.format.KeyLayout;
 import java.util.List;
 import java.util.stream.IntStream;

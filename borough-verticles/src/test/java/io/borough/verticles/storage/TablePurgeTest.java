@@ -11,10 +11,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.ErasureStep;
-import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
+import io.borough.impl.command.erasure.ErasureStep;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.message.PurgeReason;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;

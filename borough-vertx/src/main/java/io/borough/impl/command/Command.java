@@ -229,13 +229,13 @@ public record Command(String partition, long term, List<Condition> conditions, L
     record Drop() implements Mutation {}
 
     /**
-     * Drops the partition, removes its dead letters, and begins an {@link OpenErasure}. It is its command's only
-     * mutation, and is refused while the shard has {@link OpenErasure#MAX_OPEN} of its kind. From feature level 12 on,
+     * Drops the partition, removes its dead letters, and begins an {@code OpenErasure}. It is its command's only
+     * mutation, and is refused while the shard has {@code OpenErasure.MAX_OPEN} of its kind. From feature level 12 on,
      * it also removes the messages that the partition has sent to itself.
      */
     record Erase() implements Mutation {}
 
-    /** Begins an {@link OpenErasure}, so that the partition's deleted data leaves the files. Its live data stays. */
+    /** Begins an {@code OpenErasure}, so that the partition's deleted data leaves the files. Its live data stays. */
     record Purge() implements Mutation {}
   }
 }

@@ -158,7 +158,7 @@ public final class EncodedCommand {
     return erases;
   }
 
-  /** Returns whether the command begins an {@link OpenErasure} of either kind. */
+  /** Returns whether the command begins an {@code OpenErasure} of either kind. */
   public boolean purges() {
     return purges;
   }

@@ -112,7 +112,7 @@ public sealed interface OutboxChange extends Command.Mutation {
   }
 
   /**
-   * Makes dead letters of a queue's messages up to a number, which lie below the receiver's {@link MessageFloor}.
+   * Makes dead letters of a queue's messages up to a number, which lie below the receiver's {@code MessageFloor}.
    * Written by the leader, since feature level 13.
    *
    * <p>The floor says that these messages have left the queue, so the change usually does nothing. If the queue has

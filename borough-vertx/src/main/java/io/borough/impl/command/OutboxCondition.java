@@ -40,7 +40,7 @@ public sealed interface OutboxCondition {
    * a turn can depend on the turn of a message that is still on its way to the log.
    *
    * <p>A sweep may remove a mark that a turn has read. So a command's first condition on the mark that it sets also
-   * holds when that mark and this number both lie below the {@link MessageFloor}. Any other condition is a link, and
+   * holds when that mark and this number both lie below the {@code MessageFloor}. Any other condition is a link, and
    * holds only for the stored number.
    *
    * @param number 0 when the partition must have taken none

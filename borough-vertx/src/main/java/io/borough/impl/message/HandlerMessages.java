@@ -7,7 +7,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
-import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
@@ -155,7 +154,7 @@ public sealed interface HandlerMessages extends RecordMessage {
           principal, idleTimeoutMs, repeat);
     }
 
-    static HandlerRequest readFrom(WireReader wire) {
+    public static HandlerRequest readFrom(WireReader wire) {
       ShardId shard = ShardId.readFrom(wire);
       String partition = wire.text();
       PayloadParts payload = PayloadParts.readFrom(wire);
@@ -256,7 +255,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       return payload.heldBytes();
     }
 
-    static HandlerReply readFrom(WireReader wire) {
+    public static HandlerReply readFrom(WireReader wire) {
       return new HandlerReply(PayloadParts.readFrom(wire));
     }
   }
@@ -294,35 +293,6 @@ public sealed interface HandlerMessages extends RecordMessage {
           ? RejectedException.replyHadStreams(text, json.getBuffer(STORED_BODY))
           : HandlerException.received(status, reason, text, json);
     }
-  }
-
-  /**
-   * Makes due timers of one partition run their turns in order, on the node that leads the partition's shard; answered
-   * with {@link TimerFired} when the outcomes of the turns are stored. Fails when no timer has an outcome.
-   *
-   * @param timers one or more; a stored timer with another time has replaced the one that is named here
-   * @param nowMs the time by which the shard's timers run
-   * @param mayBeBehind whether that time may lack an outage
-   * @param ofBacklog whether the timers are a part of their shard's backlog, and must leave room for new timers
-   */
-  record FireTimer(ShardId shard, String partition, List<DueTimer> timers, long nowMs, boolean mayBeBehind,
-      boolean ofBacklog) implements HandlerMessages {
-    /** Creates a batch that is no part of a backlog. */
-    public FireTimer(ShardId shard, String partition, List<DueTimer> timers, long nowMs, boolean mayBeBehind) {
-      this(shard, partition, timers, nowMs, mayBeBehind, false);
-    }
-  }
-
-  /**
-   * Tells what has become of each timer of a {@link FireTimer}.
-   *
-   * @param failures how often its turn has failed in a row, 0 after success; or {@link #GONE} or {@link #NOT_RUN}
-   */
-  record TimerFired(List<Integer> failures) implements HandlerMessages {
-    /** The timer had been removed or replaced, and its pointer is removed now. */
-    public static final int GONE = -1;
-    /** The timer has no known outcome, and has to be fired again. */
-    public static final int NOT_RUN = -2;
   }
 
   /**
@@ -402,7 +372,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       wire.text(name).text(value);
     }
 
-    static PayloadHeader readFrom(WireReader wire) {
+    public static PayloadHeader readFrom(WireReader wire) {
       return new PayloadHeader(wire.text(), wire.text());
     }
   }
@@ -418,7 +388,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       wire.text(name).int64(streamId);
     }
 
-    static StreamRef readFrom(WireReader wire) {
+    public static StreamRef readFrom(WireReader wire) {
       return new StreamRef(wire.text(), wire.int64());
     }
   }

@@ -41,7 +41,7 @@ public enum PurgeReason {
     this.clause = clause;
   }
 
-  static PurgeReason of(int number) {
+  public static PurgeReason of(int number) {
     return Stream.of(values()).filter(each -> each.number == number).findAny().orElse(NONE);
   }
 

@@ -70,7 +70,7 @@ public sealed interface RaftMessages extends RecordMessage {
       return shard.isSystem() ? 0 : command.length;
     }
 
-    static WriteRequest readFrom(WireReader wire) {
+    public static WriteRequest readFrom(WireReader wire) {
       return new WriteRequest(ShardId.readFrom(wire), wire.bool() ? WriteId.readFrom(wire) : null, wire.bytes());
     }
   }
@@ -116,7 +116,7 @@ public sealed interface RaftMessages extends RecordMessage {
       wire.int64(turn).int64(directWrite).int64(nowMs).int64(logMs).int64(revision);
     }
 
-    static TurnBegun readFrom(WireReader wire) {
+    public static TurnBegun readFrom(WireReader wire) {
       return new TurnBegun(wire.int64(), wire.int64(), wire.int64(), wire.int64(), wire.int64());
     }
   }
@@ -168,7 +168,7 @@ public sealed interface RaftMessages extends RecordMessage {
       wire.int64(revision);
     }
 
-    static WriteReply readFrom(WireReader wire) {
+    public static WriteReply readFrom(WireReader wire) {
       return new WriteReply(wire.int64());
     }
   }

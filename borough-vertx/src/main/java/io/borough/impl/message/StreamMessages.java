@@ -18,7 +18,7 @@ public sealed interface StreamMessages extends RecordMessage {
       wire.int64(streamId).int64(seq).sharedPiece(bytes);
     }
 
-    static StreamData readFrom(WireReader wire) {
+    public static StreamData readFrom(WireReader wire) {
       return new StreamData(wire.int64(), wire.int64(), wire.buffer());
     }
   }
@@ -36,7 +36,7 @@ public sealed interface StreamMessages extends RecordMessage {
       wire.int64(streamId).int64(grantedBytes);
     }
 
-    static StreamCredit readFrom(WireReader wire) {
+    public static StreamCredit readFrom(WireReader wire) {
       return new StreamCredit(wire.int64(), wire.int64());
     }
   }
@@ -52,7 +52,7 @@ public sealed interface StreamMessages extends RecordMessage {
       wire.int64(streamId).int64(frames);
     }
 
-    static StreamEnd readFrom(WireReader wire) {
+    public static StreamEnd readFrom(WireReader wire) {
       return new StreamEnd(wire.int64(), wire.int64());
     }
   }

@@ -2,7 +2,6 @@ package io.borough.impl.transport;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.message.MessageType;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 

@@ -4,7 +4,6 @@ import io.borough.error.BoroughException;
 import io.borough.impl.async.TaskBatch;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
-import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
 import java.util.function.LongSupplier;

@@ -3,7 +3,6 @@ package io.borough.impl.transport;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.message.MessageType;
 import io.borough.impl.message.Service;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Context;
@@ -51,6 +50,16 @@ public final class MessageDispatcher {
       throw new IllegalArgumentException(type + " is not a message to " + service + " but to " + type.service());
     }
     return register(type, handler);
+  }
+
+  /** Registers one handler, as {@link #on} does, for all messages to this service that implement an interface. */
+  public <M extends WireMessage> MessageDispatcher onEvery(Class<M> kind, Handler<Inbound<M>> handler) {
+    for (MessageType type : MessageType.values()) {
+      if (type.service() == service && type.is(kind)) {
+        register(type, handler);
+      }
+    }
+    return this;
   }
 
   /**

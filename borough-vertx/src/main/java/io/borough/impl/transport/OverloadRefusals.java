@@ -3,7 +3,6 @@ package io.borough.impl.transport;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.message.MessageType;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

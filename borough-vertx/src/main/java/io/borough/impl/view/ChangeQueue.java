@@ -3,7 +3,7 @@ package io.borough.impl.view;
 import io.borough.Change;
 import io.borough.ChangeCursor;
 import io.borough.ChangeStream;
-import io.borough.impl.message.SnapshotProgress;
+import io.borough.impl.message.feed.SnapshotProgress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;

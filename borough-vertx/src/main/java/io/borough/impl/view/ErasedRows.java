@@ -3,7 +3,7 @@ package io.borough.impl.view;
 import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CompleteErasure;
+import io.borough.impl.command.erasure.CompleteErasure;
 import io.borough.info.ViewInfo;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

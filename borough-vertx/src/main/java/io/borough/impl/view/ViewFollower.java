@@ -15,7 +15,7 @@ import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.message.SnapshotProgress;
+import io.borough.impl.message.feed.SnapshotProgress;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.schema.OldForms;
 import io.borough.impl.text.EscapingLog;

@@ -4,7 +4,7 @@ import io.borough.ChangeCursor;
 import io.borough.Entry;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.message.SnapshotProgress;
+import io.borough.impl.message.feed.SnapshotProgress;
 import io.borough.info.ViewInfo;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;

@@ -2,7 +2,7 @@ package io.borough.impl.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;

@@ -20,6 +20,7 @@ import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.MessageType;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireReader;

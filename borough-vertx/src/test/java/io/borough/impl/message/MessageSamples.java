@@ -1,12 +1,22 @@
 package io.borough.impl.message;
 
 import io.borough.Principal;
-import io.borough.impl.command.MessageHold;
+import io.borough.impl.command.outbox.MessageHold;
+import io.borough.impl.message.backup.BackupMessages;
+import io.borough.impl.message.erasure.ErasureMessages;
+import io.borough.impl.message.erasure.PurgeMessages;
+import io.borough.impl.message.feed.FeedMessages;
+import io.borough.impl.message.outbox.OutboxListMessages;
+import io.borough.impl.message.outbox.OutboxMessages;
+import io.borough.impl.message.task.TaskMessages;
+import io.borough.impl.message.timer.ScheduleMessages;
+import io.borough.impl.message.timer.TimerMessages;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.MessageType;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Constructor;
@@ -22,7 +32,7 @@ import java.util.stream.Stream;
 public final class MessageSamples {
   private static final List<Class<?>> FILES = List.of(DeadlockMessages.class, HandlerMessages.class,
       MembershipMessages.class, PlacementMessages.class, RaftMessages.class, RingMessages.class, StorageMessages.class,
-      PurgeMessages.class, ErasureMessages.class,
+      PurgeMessages.class, ErasureMessages.class, TimerMessages.class,
       StreamMessages.class, TaskMessages.class, OutboxListMessages.class, OutboxMessages.class, BackupMessages.class,
       FeedMessages.class, StatusMessages.class, PendingMessages.class, SplitMessages.class, ScheduleMessages.class);
 

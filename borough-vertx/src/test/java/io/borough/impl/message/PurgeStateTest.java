@@ -2,7 +2,8 @@ package io.borough.impl.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.message.PurgeMessages.PurgeState;
+import io.borough.impl.message.erasure.PurgeMessages.PurgeState;
+import io.borough.impl.transport.MessageType;
 import io.borough.impl.wire.RecordCodec;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;

@@ -14,7 +14,7 @@ import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Turn;
 import io.borough.codec.Codec;
-import io.borough.impl.client.request.StoredVersion;
+import io.borough.impl.client.sweep.StoredVersion;
 import io.borough.testing.UnitTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

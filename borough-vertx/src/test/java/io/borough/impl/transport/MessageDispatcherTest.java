@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.message.MessageType;
 import io.borough.impl.message.RaftMessages.InfoRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ReadRequest;

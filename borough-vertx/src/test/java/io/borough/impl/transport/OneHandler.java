@@ -1,7 +1,6 @@
 package io.borough.impl.transport;
 
 import io.borough.impl.message.MessageSamples;
-import io.borough.impl.message.MessageType;
 import io.borough.impl.message.Service;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Handler;

@@ -6,7 +6,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
-import io.borough.impl.message.MessageType;
 import io.borough.testing.UnitTest;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import io.borough.KeyRange;
 import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CompleteErasure;
+import io.borough.impl.command.erasure.CompleteErasure;
 import io.borough.info.ViewInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;

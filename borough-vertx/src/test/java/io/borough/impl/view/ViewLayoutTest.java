@@ -7,7 +7,7 @@ import io.borough.Entry;
 import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.message.SnapshotProgress;
+import io.borough.impl.message.feed.SnapshotProgress;
 import io.borough.info.ViewInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.message.BackupMessages.MessagesHeld;
+import io.borough.impl.message.backup.BackupMessages.MessagesHeld;
 import io.borough.impl.node.AbstractNode;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;

@@ -4,7 +4,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.error.BoroughException;
-import io.borough.impl.message.MessageType;
+import io.borough.impl.transport.MessageType;
 import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameReader;
 import io.borough.impl.transport.frame.FrameSequence;

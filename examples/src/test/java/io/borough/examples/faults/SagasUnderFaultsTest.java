@@ -11,7 +11,7 @@ import io.borough.examples.shop.PaymentProvider;
 import io.borough.examples.shop.StockActor;
 import io.borough.examples.transfer.AccountActor;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
-import io.borough.impl.message.OutboxMessages.Delivered;
+import io.borough.impl.message.outbox.OutboxMessages.Delivered;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.LongTest;

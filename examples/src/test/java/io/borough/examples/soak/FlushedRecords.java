@@ -1,12 +1,12 @@
 package io.borough.examples.soak;
 
 import io.borough.verticles.kit.ForkedNode;
-import io.borough.verticles.storage.StoreVerifier;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.borough.verticles.storage.rocks.RocksLibrary;
+import io.borough.verticles.storage.stopped.StoreVerifier;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.EnumMap;

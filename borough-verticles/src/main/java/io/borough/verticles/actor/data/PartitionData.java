@@ -4,7 +4,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.Payload;
 import io.borough.impl.client.HandlerHost;
-import io.borough.impl.client.partition.Overlay;
+import io.borough.impl.client.write.Overlay;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.TurnBegun;
 import io.borough.verticles.actor.queue.TurnRequest;

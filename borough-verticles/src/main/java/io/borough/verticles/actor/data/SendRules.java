@@ -4,7 +4,7 @@ import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
-import io.borough.verticles.attempt.TaskInterface;
+import io.borough.verticles.statemachine.task.TaskInterface;
 import io.vertx.core.Future;
 import java.util.Set;
 import java.util.function.BiFunction;

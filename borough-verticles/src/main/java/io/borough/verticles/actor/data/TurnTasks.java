@@ -2,7 +2,7 @@ package io.borough.verticles.actor.data;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.client.task.TaskRules;
 import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.TaskChange;

@@ -1,7 +1,7 @@
 package io.borough.verticles.actor.data;
 
 import io.borough.KeyRange;
-import io.borough.impl.client.request.StoredVersion;
+import io.borough.impl.client.sweep.StoredVersion;
 import io.borough.impl.command.Command.Mutation;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

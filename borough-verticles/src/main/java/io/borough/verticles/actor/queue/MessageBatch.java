@@ -3,10 +3,10 @@ package io.borough.verticles.actor.queue;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.message.OutboxMessages.Deliver;
-import io.borough.impl.message.OutboxMessages.Delivered;
-import io.borough.impl.message.OutboxMessages.DeliveryFailure;
-import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.message.outbox.OutboxMessages.Deliver;
+import io.borough.impl.message.outbox.OutboxMessages.Delivered;
+import io.borough.impl.message.outbox.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.outbox.OutboxMessages.QueuedMessage;
 import io.borough.impl.transport.Inbound;
 import java.util.ArrayList;
 import java.util.Collections;

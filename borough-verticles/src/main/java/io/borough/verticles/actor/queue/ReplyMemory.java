@@ -5,7 +5,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.transport.Inbound;
-import io.borough.verticles.actor.reply.ReplyForecast;
+import io.borough.verticles.admission.ReplyForecast;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;

@@ -4,10 +4,10 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.message.HandlerMessages.FireTimer;
+import io.borough.impl.message.timer.TimerMessages.FireTimer;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.transport.Inbound;
-import io.borough.verticles.actor.admission.RequestLimit;
+import io.borough.verticles.admission.RequestLimit;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;

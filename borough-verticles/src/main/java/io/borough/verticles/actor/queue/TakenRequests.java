@@ -7,7 +7,7 @@ import io.borough.error.RejectedException;
 import io.borough.impl.async.Environment;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.transport.Inbound;
-import io.borough.verticles.actor.reply.Refusals;
+import io.borough.verticles.admission.Refusals;
 import java.util.Set;
 
 /**

@@ -3,9 +3,9 @@ package io.borough.verticles.actor.queue;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.message.HandlerMessages.FireTimer;
-import io.borough.impl.message.HandlerMessages.TimerFired;
-import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.message.timer.TimerMessages.DueTimer;
+import io.borough.impl.message.timer.TimerMessages.FireTimer;
+import io.borough.impl.message.timer.TimerMessages.TimerFired;
 import io.borough.impl.transport.Inbound;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.borough.verticles.actor.version;
 
 import io.borough.KeyRange;
-import io.borough.impl.client.partition.Overlay;
-import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.outbox.StoredMessage;
+import io.borough.impl.client.write.Overlay;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;

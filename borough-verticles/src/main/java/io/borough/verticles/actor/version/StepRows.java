@@ -6,7 +6,7 @@ import io.borough.Listing;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.client.partition.Overlay;
+import io.borough.impl.client.write.Overlay;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.TableWalks;

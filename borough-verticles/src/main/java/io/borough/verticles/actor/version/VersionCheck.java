@@ -3,7 +3,7 @@ package io.borough.verticles.actor.version;
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.request.StoredVersion;
+import io.borough.impl.client.sweep.StoredVersion;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.actor.data.ReadableData;

@@ -2,7 +2,7 @@ package io.borough.verticles.backup.store;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

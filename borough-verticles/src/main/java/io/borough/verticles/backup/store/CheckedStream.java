@@ -1,7 +1,7 @@
 package io.borough.verticles.backup.store;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import io.borough.impl.stream.Digests;
 import java.io.IOException;
 import java.io.InputStream;

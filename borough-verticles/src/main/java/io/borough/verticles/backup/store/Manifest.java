@@ -1,7 +1,7 @@
 package io.borough.verticles.backup.store;
 
-import io.borough.impl.message.BackupMessages.BackupFile;
-import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.Checkpointed;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;

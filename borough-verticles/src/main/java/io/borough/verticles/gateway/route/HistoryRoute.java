@@ -2,9 +2,9 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.Change;
 import io.borough.KeyRange;
-import io.borough.impl.message.ChangeReader;
-import io.borough.impl.message.FeedMessages.RecentWrite;
-import io.borough.impl.message.FeedMessages.RecentWrites;
+import io.borough.impl.message.feed.ChangeReader;
+import io.borough.impl.message.feed.FeedMessages.RecentWrite;
+import io.borough.impl.message.feed.FeedMessages.RecentWrites;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.syntax.JsonDiff;

@@ -4,12 +4,12 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
-import io.borough.impl.message.OutboxMessages.DueMessage;
-import io.borough.impl.message.OutboxMessages.DueMessages;
-import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
-import io.borough.impl.message.OutboxMessages.DueReleased;
-import io.borough.impl.message.OutboxMessages.QueueName;
-import io.borough.impl.message.OutboxMessages.ReleaseDue;
+import io.borough.impl.message.outbox.OutboxMessages.DueMessage;
+import io.borough.impl.message.outbox.OutboxMessages.DueMessages;
+import io.borough.impl.message.outbox.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.message.outbox.OutboxMessages.DueReleased;
+import io.borough.impl.message.outbox.OutboxMessages.QueueName;
+import io.borough.impl.message.outbox.OutboxMessages.ReleaseDue;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.shard.term.LedTerm;

@@ -1,9 +1,9 @@
 package io.borough.verticles.shard.outbox;
 
-import io.borough.impl.message.OutboxMessages.Delivered;
-import io.borough.impl.message.OutboxMessages.QueueName;
-import io.borough.impl.message.OutboxMessages.QueuedMessage;
-import io.borough.impl.message.OutboxMessages.WaitingQueue;
+import io.borough.impl.message.outbox.OutboxMessages.Delivered;
+import io.borough.impl.message.outbox.OutboxMessages.QueueName;
+import io.borough.impl.message.outbox.OutboxMessages.QueuedMessage;
+import io.borough.impl.message.outbox.OutboxMessages.WaitingQueue;
 import io.borough.impl.probe.Probes;
 import java.util.ArrayList;
 import java.util.Comparator;

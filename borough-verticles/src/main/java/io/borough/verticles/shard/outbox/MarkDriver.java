@@ -5,17 +5,17 @@ import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.metrics.MetricRegistrar;
-import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.term.LedTerm.LateResults;
 import io.borough.verticles.shard.term.TermDriver;
+import java.util.Collection;
 
 /**
  * Has a {@link MarkSweep} for each term in which this node leads a shard, from feature level 13 on.
  *
  * <p>Thread: the event loop; the metrics may be read from any.
  */
-public final class MarkDriver extends TermDriver<MarkSweep> implements MetricSource {
+public final class MarkDriver extends TermDriver<MarkSweep> {
   private final RoutingTable routes;
   private final Courier courier;
   private final FeatureLevel features;
@@ -40,7 +40,8 @@ public final class MarkDriver extends TermDriver<MarkSweep> implements MetricSou
   }
 
   /** Measures the marks that the shards which this node leads cannot sweep. */
-  public void measure() {
+  @Override
+  public void afterPolls(Collection<Replica> open) {
     held = allWork().stream().mapToLong(MarkSweep::held).sum();
   }
 

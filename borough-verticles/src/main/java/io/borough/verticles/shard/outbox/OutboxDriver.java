@@ -5,20 +5,22 @@ import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.routing.RoutingTable;
-import io.borough.impl.message.OutboxListMessages.QueueAges;
-import io.borough.impl.message.OutboxMessages.DueReleased;
-import io.borough.impl.message.OutboxMessages.ReleaseDue;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.outbox.OutboxListMessages.QueueAges;
+import io.borough.impl.message.outbox.OutboxMessages.DueReleased;
+import io.borough.impl.message.outbox.OutboxMessages.ReleaseDue;
 import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.metrics.MetricRegistrar;
-import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.Replicas;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.term.LedTerm.LateResults;
 import io.borough.verticles.shard.term.TermDriver;
-import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.statemachine.outbox.OutboxTotals;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -27,7 +29,7 @@ import java.util.concurrent.Executor;
  *
  * <p>Thread: the event loop; the metrics may be read from any.
  */
-public final class OutboxDriver extends TermDriver<ShardOutbox> implements MetricSource {
+public final class OutboxDriver extends TermDriver<ShardOutbox> {
   private final RoutingTable routes;
   private final Courier courier;
   private final Executor eventLoop;
@@ -48,12 +50,17 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
     return new ShardOutbox(ledTerm(replica, term, LateResults.DROPPED), routes, courier, metrics, eventLoop);
   }
 
+  @Override
+  public void addHandlers(MessageDispatcher table, Replicas replicas) {
+    table.on(ReleaseDue.class, due -> releaseDue(due, replicas.led(due, due.message().shard())));
+  }
+
   /**
    * Tells a sender its next delayed messages. Releases the due ones, ahead of other senders', if they are many.
    *
    * @param replica null when the request has been refused
    */
-  public void releaseDue(Inbound<ReleaseDue> request, Replica replica) {
+  private void releaseDue(Inbound<ReleaseDue> request, Replica replica) {
     if (replica == null) {
       return;
     } else if (replica.store().nextMessageMs() == ShardStore.NEVER) {
@@ -73,7 +80,8 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
   }
 
   /** Measures what the outboxes of the shards that this node leads hold. */
-  public void measure() {
+  @Override
+  public void afterPolls(Collection<Replica> open) {
     metrics.set(allWork().stream().map(outbox -> outbox.led().store().outboxTotals())
         .reduce(OutboxTotals.NONE, OutboxTotals::plus));
     metrics.setAges(allWork().stream().map(ShardOutbox::ages).toList());

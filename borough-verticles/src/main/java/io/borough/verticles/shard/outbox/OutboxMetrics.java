@@ -1,11 +1,11 @@
 package io.borough.verticles.shard.outbox;
 
-import io.borough.impl.message.OutboxListMessages.QueueAges;
-import io.borough.impl.message.OutboxMessages.Delivered;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.outbox.OutboxListMessages.QueueAges;
+import io.borough.impl.message.outbox.OutboxMessages.Delivered;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
-import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.outbox.OutboxTotals;
 import java.util.List;
 import java.util.stream.IntStream;
 

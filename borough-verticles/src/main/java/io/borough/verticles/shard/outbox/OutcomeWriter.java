@@ -2,11 +2,11 @@ package io.borough.verticles.shard.outbox;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
-import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
-import io.borough.impl.message.OutboxMessages.DeliveryFailure;
-import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.outbox.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.outbox.OutboxMessages.QueueName;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.shard.outbox.ActiveQueues.Queue;
 import io.borough.verticles.shard.term.LedTerm;

@@ -3,11 +3,11 @@ package io.borough.verticles.shard.outbox;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.client.routing.RoutingTable;
-import io.borough.impl.message.OutboxListMessages.QueueAges;
-import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
+import io.borough.impl.message.outbox.OutboxListMessages.QueueAges;
+import io.borough.impl.message.outbox.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.shard.term.LedTerm;
-import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.outbox.OutboxTotals;
 import java.util.List;
 
 /**

@@ -2,16 +2,16 @@ package io.borough.verticles.shard.outbox;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
-import io.borough.impl.message.OutboxMessages.Delivered;
-import io.borough.impl.message.OutboxMessages.QueueName;
-import io.borough.impl.message.OutboxMessages.QueuedMessage;
-import io.borough.impl.message.OutboxMessages.Queues;
-import io.borough.impl.message.OutboxMessages.QueuesRequest;
-import io.borough.impl.message.OutboxMessages.WaitingQueue;
+import io.borough.impl.message.outbox.OutboxMessages.Delivered;
+import io.borough.impl.message.outbox.OutboxMessages.QueueName;
+import io.borough.impl.message.outbox.OutboxMessages.QueuedMessage;
+import io.borough.impl.message.outbox.OutboxMessages.Queues;
+import io.borough.impl.message.outbox.OutboxMessages.QueuesRequest;
+import io.borough.impl.message.outbox.OutboxMessages.WaitingQueue;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.shard.term.LedTerm;
-import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.statemachine.outbox.NewMessage;
 import java.util.List;
 
 /**

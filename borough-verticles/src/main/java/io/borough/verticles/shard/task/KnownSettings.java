@@ -3,7 +3,7 @@ package io.borough.verticles.shard.task;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;

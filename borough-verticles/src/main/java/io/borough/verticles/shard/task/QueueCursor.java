@@ -2,10 +2,10 @@ package io.borough.verticles.shard.task;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
-import io.borough.impl.message.TaskMessages.DueTask;
-import io.borough.impl.message.TaskMessages.DueTasks;
-import io.borough.impl.message.TaskMessages.DueTasksRequest;
-import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.impl.message.task.TaskMessages.DueTask;
+import io.borough.impl.message.task.TaskMessages.DueTasks;
+import io.borough.impl.message.task.TaskMessages.DueTasksRequest;
+import io.borough.impl.message.task.TaskMessages.TaskPosition;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.time.DueAlarm;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.borough.verticles.shard.task;
 
 import io.borough.TaskInfo;
-import io.borough.impl.message.TaskMessages;
-import io.borough.impl.message.TaskMessages.DueTask;
-import io.borough.impl.message.TaskMessages.StoredTask;
-import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.impl.message.task.TaskMessages;
+import io.borough.impl.message.task.TaskMessages.DueTask;
+import io.borough.impl.message.task.TaskMessages.StoredTask;
+import io.borough.impl.message.task.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.term.TermDriver;
-import io.borough.verticles.statemachine.QueueChanges;
-import io.borough.verticles.statemachine.TaskTotals;
+import io.borough.verticles.statemachine.task.QueueChanges;
+import io.borough.verticles.statemachine.task.TaskTotals;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

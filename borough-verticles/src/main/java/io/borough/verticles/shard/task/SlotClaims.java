@@ -1,9 +1,9 @@
 package io.borough.verticles.shard.task;
 
 import io.borough.impl.async.NodeClock;
-import io.borough.impl.message.TaskMessages.SlotExchange;
-import io.borough.impl.message.TaskMessages.SlotReport;
-import io.borough.impl.message.TaskMessages.SlotUse;
+import io.borough.impl.message.task.TaskMessages.SlotExchange;
+import io.borough.impl.message.task.TaskMessages.SlotReport;
+import io.borough.impl.message.task.TaskMessages.SlotUse;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.verticles.logging.EscapingLogger;

@@ -4,32 +4,32 @@ import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Scheduler;
-import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.client.task.TaskRules;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StorageMessages.ReadRequest;
-import io.borough.impl.message.TaskMessages.ListedTask;
-import io.borough.impl.message.TaskMessages.NameLoad;
-import io.borough.impl.message.TaskMessages.NameLoads;
-import io.borough.impl.message.TaskMessages.NameLoadsRequest;
-import io.borough.impl.message.TaskMessages.SlotExchange;
-import io.borough.impl.message.TaskMessages.SlotReport;
-import io.borough.impl.message.TaskMessages.StoredTasks;
-import io.borough.impl.message.TaskMessages.StoredTasksRequest;
-import io.borough.impl.message.TaskMessages.TasksPage;
-import io.borough.impl.message.TaskMessages.TasksRequest;
+import io.borough.impl.message.task.TaskMessages.ListedTask;
+import io.borough.impl.message.task.TaskMessages.NameLoad;
+import io.borough.impl.message.task.TaskMessages.NameLoads;
+import io.borough.impl.message.task.TaskMessages.NameLoadsRequest;
+import io.borough.impl.message.task.TaskMessages.SlotExchange;
+import io.borough.impl.message.task.TaskMessages.SlotReport;
+import io.borough.impl.message.task.TaskMessages.StoredTasks;
+import io.borough.impl.message.task.TaskMessages.StoredTasksRequest;
+import io.borough.impl.message.task.TaskMessages.TasksPage;
+import io.borough.impl.message.task.TaskMessages.TasksRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;
-import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.Replica;
@@ -38,6 +38,7 @@ import io.borough.verticles.shard.term.LedTerm.LateResults;
 import io.borough.verticles.shard.term.TermDriver;
 import io.borough.verticles.shard.time.DueAlarm;
 import io.vertx.core.Future;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -51,7 +52,7 @@ import org.slf4j.Logger;
  *
  * <p>Thread: the event loop; the metrics may be read from any.
  */
-public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSource {
+public final class TaskDriver extends TermDriver<ShardTasks> {
   private static final Logger LOG = EscapingLogger.of(TaskDriver.class);
 
   private final Messenger messenger;
@@ -111,8 +112,15 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
     return new TaskSlots(name, options, () -> settings.of(name), share, clock, alarm, metrics, peers, lastAttempts);
   }
 
+  @Override
+  public void addHandlers(MessageDispatcher table, Replicas replicas) {
+    table.on(TasksRequest.class, request -> list(request, replicas))
+        .on(NameLoadsRequest.class, this::listNames)
+        .on(SlotExchange.class, this::exchange);
+  }
+
   /** Takes what another node uses of a name's limits, and answers with what this node uses. */
-  public void exchange(Inbound<SlotExchange> inbound) {
+  private void exchange(Inbound<SlotExchange> inbound) {
     String name = inbound.message().name();
     inbound.reply(functions.options().apply(name) == null ? SlotReport.NONE
         : slotsOf(name).exchange(inbound.from(), inbound.message().report()));
@@ -131,7 +139,7 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   }
 
   /** Lists tasks of a partition. Only the leader answers, because it knows which run and which have a function. */
-  public void list(Inbound<TasksRequest> inbound, Replicas replicas) {
+  private void list(Inbound<TasksRequest> inbound, Replicas replicas) {
     TasksRequest request = inbound.message();
     BoroughException bad = TaskRules.refusalOfList(request.after(), request.limit());
     if (bad != null || !inbound.mayTakeLargeReply()) {
@@ -169,7 +177,7 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   }
 
   /** Tells an operator's node the names that have a function or tasks here. */
-  public void listNames(Inbound<NameLoadsRequest> inbound) {
+  private void listNames(Inbound<NameLoadsRequest> inbound) {
     (inbound.message().rereads() ? settings.read() : Future.<Void>succeededFuture())
         .onFailure(cause -> inbound.fail(Failures.of(cause)))
         .onSuccess(inForce -> {
@@ -187,7 +195,8 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   }
 
   /** Measures the tasks of the shards that this node leads, and follows its share of the ring and its peers. */
-  public void measure() {
+  @Override
+  public void afterPolls(Collection<Replica> open) {
     followShare();
     peers.live = null;
     slots.values().forEach(TaskSlots::tellPeers);

@@ -1,10 +1,10 @@
 package io.borough.verticles.shard.task;
 
 import io.borough.Partition;
-import io.borough.impl.client.request.TaskSettings;
-import io.borough.impl.message.TaskMessages.DueTask;
+import io.borough.impl.client.task.TaskSettings;
+import io.borough.impl.message.task.TaskMessages.DueTask;
 import io.borough.options.TaskOptions;
-import io.borough.verticles.attempt.TaskAttempt;
+import io.borough.verticles.statemachine.task.TaskAttempt;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -2,7 +2,7 @@ package io.borough.verticles.shard.task;
 
 import io.borough.Timer;
 import io.borough.impl.message.StatusMessages.Affected;
-import io.borough.impl.message.TaskMessages.StoredTask;
+import io.borough.impl.message.task.TaskMessages.StoredTask;
 import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;

@@ -1,7 +1,7 @@
 package io.borough.verticles.shard.task;
 
-import io.borough.impl.message.TaskMessages.SlotExchange;
-import io.borough.impl.message.TaskMessages.SlotReport;
+import io.borough.impl.message.task.TaskMessages.SlotExchange;
+import io.borough.impl.message.task.TaskMessages.SlotReport;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.vertx.core.Future;

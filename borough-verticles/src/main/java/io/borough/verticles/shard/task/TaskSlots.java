@@ -4,7 +4,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.invariant.OwnerThread;
-import io.borough.impl.message.TaskMessages.SlotReport;
+import io.borough.impl.message.task.TaskMessages.SlotReport;
 import io.borough.impl.topology.BusId;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.shard.task.TaskLoad.Restraint;

@@ -15,7 +15,7 @@ import java.util.Map;
  *
  * <p>Thread: the event loop.
  */
-public abstract class TermDriver<W extends TermDriver.Work> {
+public abstract class TermDriver<W extends TermDriver.Work> implements ShardFeature {
   private final Messenger messenger;
   private final Scheduler scheduler;
   private final long pollMs;
@@ -66,6 +66,7 @@ public abstract class TermDriver<W extends TermDriver.Work> {
   }
 
   /** Begins or ends the work for a shard, as its leadership is now, and does what is due. */
+  @Override
   public final void poll(Replica replica) {
     assert owner.isCurrent();
     boolean rests = replica.isClosed() || replica.shard().isSystem() || isHeld() || replica.isUntrimmed();
@@ -78,7 +79,12 @@ public abstract class TermDriver<W extends TermDriver.Work> {
     }
   }
 
-  /** Ends the work for a shard. */
+  @Override
+  public final void changed(Replica replica) {
+    poll(replica);
+  }
+
+  @Override
   public final void remove(Replica replica) {
     W former = shards.remove(replica);
     if (former != null) {
@@ -87,7 +93,7 @@ public abstract class TermDriver<W extends TermDriver.Work> {
     }
   }
 
-  /** Ends the work for all shards. */
+  @Override
   public final void stop() {
     List.copyOf(shards.keySet()).forEach(this::remove);
   }

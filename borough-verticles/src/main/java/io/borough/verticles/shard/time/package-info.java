@@ -1,6 +1,6 @@
 /**
- * The clock of a shard's log, and what its leader does by it: firing timers and removing what has expired. Start
- * reading at {@code TermClock}, {@code TimerDriver} and {@code ExpiryDriver}.
+ * The clock of a shard's log, and the removal of what has expired by it. Start reading at {@code TermClock} and {@code
+ * ExpiryDriver}.
  *
  * <p>Threads: the shards' event loop. Any thread may ask a {@code TermClock}, and the thread that applies entries
  * updates the {@code ReplicaClock}.

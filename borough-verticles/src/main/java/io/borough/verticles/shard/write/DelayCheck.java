@@ -1,7 +1,7 @@
 package io.borough.verticles.shard.write;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;

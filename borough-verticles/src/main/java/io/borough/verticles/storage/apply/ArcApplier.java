@@ -8,6 +8,7 @@ import io.borough.impl.topology.RingSplit;
 import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.statemachine.Untrimmed;
+import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

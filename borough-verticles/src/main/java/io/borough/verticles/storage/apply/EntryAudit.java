@@ -7,6 +7,7 @@ import io.borough.impl.topology.Arc;
 import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.entry.CommandResult.Status;
 import io.borough.verticles.entry.LogEntry;
+import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace;

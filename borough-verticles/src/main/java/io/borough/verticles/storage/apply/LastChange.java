@@ -3,6 +3,8 @@ package io.borough.verticles.storage.apply;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.verticles.storage.batch.CommittedEntry;
+import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeyLayout;
 import java.nio.ByteBuffer;
 import org.rocksdb.RocksDB;

@@ -2,6 +2,7 @@ package io.borough.verticles.storage.apply;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
+import io.borough.verticles.storage.batch.ExpiryIndex;
 import io.borough.verticles.storage.format.ReplyRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -4,6 +4,8 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.probe.Probes;
+import io.borough.verticles.storage.batch.ExpiryIndex;
+import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.ReplyRecord;
@@ -140,7 +142,7 @@ public final class ReplyTable {
   }
 
   /** Returns the log index of the oldest record, or {@link Long#MAX_VALUE} when there is none. Any thread. */
-  synchronized long oldestIndex() {
+  public synchronized long oldestIndex() {
     return byId.values().stream().mapToLong(ReplySession::oldestIndex).min().orElse(Long.MAX_VALUE);
   }
 

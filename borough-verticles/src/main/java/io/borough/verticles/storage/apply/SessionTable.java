@@ -5,6 +5,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.entry.CommandResult;
+import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;

@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.apply;
 
 import io.borough.impl.topology.Arc;
+import io.borough.verticles.storage.batch.ExpiryIndex;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace;

@@ -1,6 +1,6 @@
 package io.borough.verticles.storage.compaction;
 
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.message.PurgeReason;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.io.DurableFiles;

@@ -2,14 +2,14 @@ package io.borough.verticles.storage.feed;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.command.OpenErasure;
-import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.command.erasure.OpenErasure;
+import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.io.DurableFiles;
-import io.borough.verticles.storage.history.FeedLog;
-import io.borough.verticles.storage.history.FeedLogs;
+import io.borough.verticles.storage.feed.history.FeedLog;
+import io.borough.verticles.storage.feed.history.FeedLogs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

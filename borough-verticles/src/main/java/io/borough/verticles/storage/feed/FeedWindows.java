@@ -1,10 +1,10 @@
 package io.borough.verticles.storage.feed;
 
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
-import io.borough.verticles.storage.history.FeedLog;
-import io.borough.verticles.storage.history.FeedLogs;
+import io.borough.verticles.storage.feed.history.FeedLog;
+import io.borough.verticles.storage.feed.history.FeedLogs;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;

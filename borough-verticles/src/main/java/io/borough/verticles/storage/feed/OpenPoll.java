@@ -1,6 +1,6 @@
 package io.borough.verticles.storage.feed;
 
-import io.borough.impl.message.FeedMessages.FeedPoll;
+import io.borough.impl.message.feed.FeedMessages.FeedPoll;
 import io.borough.impl.transport.Inbound;
 import java.util.concurrent.TimeUnit;
 

@@ -1,9 +1,9 @@
 package io.borough.verticles.storage.feed;
 
-import io.borough.impl.message.FeedMessages.FeedScope;
-import io.borough.impl.message.FeedMessages.RecentWrite;
-import io.borough.impl.message.FeedMessages.RecentWrites;
-import io.borough.impl.message.FeedMessages.RecentWritesRequest;
+import io.borough.impl.message.feed.FeedMessages.FeedScope;
+import io.borough.impl.message.feed.FeedMessages.RecentWrite;
+import io.borough.impl.message.feed.FeedMessages.RecentWrites;
+import io.borough.impl.message.feed.FeedMessages.RecentWritesRequest;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

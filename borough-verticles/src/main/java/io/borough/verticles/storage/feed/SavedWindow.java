@@ -1,8 +1,8 @@
 package io.borough.verticles.storage.feed;
 
 import io.borough.impl.topology.Arc;
-import io.borough.verticles.storage.history.FeedLog;
-import io.borough.verticles.storage.history.FeedLogs;
+import io.borough.verticles.storage.feed.history.FeedLog;
+import io.borough.verticles.storage.feed.history.FeedLogs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

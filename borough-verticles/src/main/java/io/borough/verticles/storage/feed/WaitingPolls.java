@@ -1,6 +1,6 @@
 package io.borough.verticles.storage.feed;
 
-import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.borough.verticles.storage.format;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.command.ImportFlag;
-import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.message.timer.TimerMessages.DueTimer;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.wire.NettyBuffers;
@@ -33,11 +33,11 @@ import java.util.concurrent.TimeUnit;
  * 02 | 16 bytes of a session's id | int64 index -> {@link WriteSession}; since format 2
  * 03 | NAME | id of a request         -> 02 | int64 revision | int64 when it is forgotten | the stored reply
  * 04 | NAME | id of a timer           -> 02 | int64 revision | int64 when it runs next | the timer
- * 05 to 0A, and 15                    messages between partitions: see {@link OutboxLayout}
- * 0B, 0C, 16 and 17                   durable tasks: see {@link TaskLayout}
+ * 05 to 0A, and 15                    messages between partitions: see {@code OutboxLayout}
+ * 0B, 0C, 16 and 17                   durable tasks: see {@code TaskLayout}
  * 0D | 16 bytes of a session's id | int64 index -> {@link ReplyRecord}; since feature level 10
  * 0D | int64 index                    -> {@link SharedReplies}; since feature level 12
- * 0E and 0F                           erasures: see {@link ErasureLayout}
+ * 0E and 0F                           erasures: see {@code ErasureLayout}
  * 10                                  changes of outboxes and tasks: see {@link JournalLayout}
  * 12 | int64 when it expires | NAME | key       -> nothing; since format 3
  *                                     or 01 when the entry is an anchor; since feature level 9
@@ -99,7 +99,7 @@ public final class KeyLayout {
 
   private KeyLayout() {}
 
-  static byte[] metadata(String name) {
+  public static byte[] metadata(String name) {
     byte[] text = name.getBytes(StandardCharsets.US_ASCII);
     byte[] key = new byte[1 + text.length];
     key[0] = KeySpace.METADATA.id();

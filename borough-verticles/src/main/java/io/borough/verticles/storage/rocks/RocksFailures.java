@@ -61,4 +61,11 @@ public final class RocksFailures {
   public static Status.Code codeOf(RocksDBException cause) {
     return cause.getStatus() == null ? Status.Code.Undefined : cause.getStatus().getCode();
   }
+
+  /** Throws {@code CORRUPT_DATA} unless a fact holds. */
+  public static void require(boolean holds, String problem) {
+    if (!holds) {
+      throw ErrorCode.CORRUPT_DATA.failure(problem);
+    }
+  }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.message.BackupMessages.BackupFile;
-import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.Checkpointed;
 import io.borough.impl.stream.Digests;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;

@@ -3,7 +3,7 @@ package io.borough.verticles.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;

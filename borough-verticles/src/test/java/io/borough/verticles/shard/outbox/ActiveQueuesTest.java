@@ -2,10 +2,10 @@ package io.borough.verticles.shard.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.message.OutboxMessages.Delivered;
-import io.borough.impl.message.OutboxMessages.DeliveryFailure;
-import io.borough.impl.message.OutboxMessages.QueueName;
-import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.message.outbox.OutboxMessages.Delivered;
+import io.borough.impl.message.outbox.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.outbox.OutboxMessages.QueueName;
+import io.borough.impl.message.outbox.OutboxMessages.QueuedMessage;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.PartitionHash;
@@ -15,7 +15,7 @@ import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.NodeState;
 import io.borough.testing.UnitTest;
-import io.borough.verticles.statemachine.NewMessage;
+import io.borough.verticles.statemachine.outbox.NewMessage;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

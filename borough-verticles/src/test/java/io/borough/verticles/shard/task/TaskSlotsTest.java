@@ -3,8 +3,8 @@ package io.borough.verticles.shard.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.async.NodeClock;
-import io.borough.impl.message.TaskMessages.SlotExchange;
-import io.borough.impl.message.TaskMessages.SlotReport;
+import io.borough.impl.message.task.TaskMessages.SlotExchange;
+import io.borough.impl.message.task.TaskMessages.SlotReport;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.options.TaskOptions;

@@ -9,7 +9,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.EncodedCommand;

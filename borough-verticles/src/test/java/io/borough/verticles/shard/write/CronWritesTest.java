@@ -2,8 +2,8 @@ package io.borough.verticles.shard.write;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.client.request.StoredTimer.CronText;
+import io.borough.impl.client.timer.StoredTimer;
+import io.borough.impl.client.timer.StoredTimer.CronText;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.EncodedCommand;

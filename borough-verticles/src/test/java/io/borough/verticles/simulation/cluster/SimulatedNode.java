@@ -18,7 +18,7 @@ import io.borough.verticles.shard.ShardService;
 import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.simulation.loop.World;
 import io.borough.verticles.storage.RocksStores;
-import io.borough.verticles.storage.history.FeedLogs;
+import io.borough.verticles.storage.feed.history.FeedLogs;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

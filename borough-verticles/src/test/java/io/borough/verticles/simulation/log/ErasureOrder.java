@@ -2,7 +2,7 @@ package io.borough.verticles.simulation.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -8,15 +8,14 @@ import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.ShardHost;
 import io.borough.verticles.shard.ShardService;
-import io.borough.verticles.shard.outbox.Courier;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.ShardLog;
 import io.borough.verticles.shard.replica.ShardLogs;
 import io.borough.verticles.shard.replica.ShardResources;
-import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.shard.write.WriteLoad;
 import io.borough.verticles.simulation.log.RaftDisk.Position;
 import io.borough.verticles.simulation.loop.Life;
@@ -50,7 +49,7 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
   private boolean stopped;
 
   MemoryLogVerticle(SimulatedLogs logs, Life life, RaftConfig config, Messenger messenger, ShardStores stores,
-      PeerDirectory peers, RoutingTable routes, Courier courier, TaskFunctions functions) {
+      PeerDirectory peers, RoutingTable routes, ShardFeatures.Setup features) {
     this.logs = logs;
     this.life = life;
     this.config = config;
@@ -61,7 +60,7 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
         () -> logs.freeBytes(config.nodeId()), logs.directBytes(config.nodeId()), this::onDisk,
         (name, task) -> logs.disks().whenAnswering(config.nodeId(), () -> life.workers().execute(task)));
     this.assembly =
-        () -> new ShardService(context, config, messenger, peers, routes, courier, functions, this, resources);
+        () -> new ShardService(context, config, messenger, peers, routes, features, this, resources);
   }
 
   @Override

@@ -5,11 +5,10 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.io.LogEntries;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.ShardHost;
-import io.borough.verticles.shard.outbox.Courier;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
-import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.simulation.loop.World;
 import io.borough.verticles.statemachine.ShardStores;
@@ -69,8 +68,8 @@ public final class SimulatedLogs {
 
   /** Returns the verticle for one life of a node. If the life is killed, the caller closes the stores. */
   public ShardHost verticle(Life life, RaftConfig config, Messenger messenger, ShardStores stores, PeerDirectory peers,
-      RoutingTable routes, Courier courier, TaskFunctions functions) {
-    return new MemoryLogVerticle(this, life, config, messenger, stores, peers, routes, courier, functions);
+      RoutingTable routes, ShardFeatures.Setup features) {
+    return new MemoryLogVerticle(this, life, config, messenger, stores, peers, routes, features);
   }
 
   /** Reads the entries that a log has handed to a backup, as {@link LogEntries#read} says. */

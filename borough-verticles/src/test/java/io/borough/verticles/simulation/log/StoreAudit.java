@@ -2,14 +2,14 @@ package io.borough.verticles.simulation.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.statemachine.ShardStore;
-import io.borough.verticles.storage.StoreVerifier;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.stopped.StoreVerifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.borough.verticles.offline;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
-import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.io.DurableFiles;
-import io.borough.verticles.storage.StoreVerifier;
+import io.borough.verticles.storage.stopped.StoreVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

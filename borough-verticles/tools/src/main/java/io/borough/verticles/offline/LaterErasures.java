@@ -1,7 +1,7 @@
 package io.borough.verticles.offline;
 
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
@@ -15,8 +15,8 @@ import io.borough.verticles.backup.store.ErasureRecord;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.backup.store.Moment;
 import io.borough.verticles.backup.store.MomentId;
-import io.borough.verticles.storage.SeedEraser;
-import io.borough.verticles.storage.StoreSeed;
+import io.borough.verticles.storage.stopped.SeedEraser;
+import io.borough.verticles.storage.stopped.StoreSeed;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.borough.verticles.offline;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NodeId;
@@ -19,8 +19,8 @@ import io.borough.verticles.raft.offline.GroupSeed;
 import io.borough.verticles.raft.offline.StoppedGroup;
 import io.borough.verticles.ring.NodeRecord;
 import io.borough.verticles.ring.StoppedFolder;
-import io.borough.verticles.storage.StoreSeed;
-import io.borough.verticles.storage.StoreVerifier;
+import io.borough.verticles.storage.stopped.StoreSeed;
+import io.borough.verticles.storage.stopped.StoreVerifier;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.borough.verticles.offline;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Environment;
-import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
@@ -18,7 +18,7 @@ import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.backup.store.Moment;
 import io.borough.verticles.raft.offline.GroupSeed;
 import io.borough.verticles.ring.RestoredFolder;
-import io.borough.verticles.storage.StoreSeed;
+import io.borough.verticles.storage.stopped.StoreSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.raft.offline.StoppedGroup;
-import io.borough.verticles.storage.StoreVerifier;
+import io.borough.verticles.storage.stopped.StoreVerifier;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;

@@ -7,7 +7,7 @@ import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.ErasureRecord;
 import io.borough.verticles.backup.store.Manifest;
-import io.borough.verticles.storage.AppliedWrite;
+import io.borough.verticles.storage.stopped.AppliedWrite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.borough.verticles.release;
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.message.OutboxMessages.StoredMark;
-import io.borough.impl.message.OutboxMessages.StoredMarks;
-import io.borough.impl.message.OutboxMessages.StoredMarksRequest;
+import io.borough.impl.message.outbox.OutboxMessages.StoredMark;
+import io.borough.impl.message.outbox.OutboxMessages.StoredMarks;
+import io.borough.impl.message.outbox.OutboxMessages.StoredMarksRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.testing.NodeTest;

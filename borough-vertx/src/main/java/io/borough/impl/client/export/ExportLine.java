@@ -1,7 +1,7 @@
 package io.borough.impl.client.export;
 
-import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.client.request.StoredTimer.CronText;
+import io.borough.impl.client.timer.StoredTimer;
+import io.borough.impl.client.timer.StoredTimer.CronText;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.info.ExportInfo;
 import io.vertx.core.buffer.Buffer;

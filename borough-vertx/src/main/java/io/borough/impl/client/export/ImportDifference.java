@@ -2,14 +2,14 @@ package io.borough.impl.client.export;
 
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.SizeLimits;
-import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.client.scan.ScanPages;
+import io.borough.impl.client.task.TaskRules;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.TaskChange;
-import io.borough.impl.message.TaskMessages.ListedTask;
-import io.borough.impl.message.TaskMessages.TasksPage;
-import io.borough.impl.message.TaskMessages.TasksRequest;
+import io.borough.impl.message.task.TaskMessages.ListedTask;
+import io.borough.impl.message.task.TaskMessages.TasksPage;
+import io.borough.impl.message.task.TaskMessages.TasksRequest;
 import io.borough.impl.topology.Feature;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -4,7 +4,7 @@ import io.borough.ChangeCursor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.message.SnapshotProgress;
+import io.borough.impl.message.feed.SnapshotProgress;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.wire.WireFormatException;

@@ -1,8 +1,8 @@
 package io.borough.impl.client.feed;
 
 import io.borough.ChangeCursor;
-import io.borough.impl.message.ScanStart;
-import io.borough.impl.message.SnapshotProgress;
+import io.borough.impl.message.feed.ScanStart;
+import io.borough.impl.message.feed.SnapshotProgress;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.IntStream;

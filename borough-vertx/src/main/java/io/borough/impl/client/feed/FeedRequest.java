@@ -4,7 +4,7 @@ import io.borough.ChangeOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.SizeLimits;
-import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;

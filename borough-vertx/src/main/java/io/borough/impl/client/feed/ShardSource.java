@@ -5,7 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.RejectedException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.vertx.core.Context;

@@ -25,16 +25,23 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.client.blob.BlobClient;
+import io.borough.impl.client.blob.PartSender;
+import io.borough.impl.client.blob.UploadAnchor;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.PartitionExport;
 import io.borough.impl.client.export.PartitionImport;
 import io.borough.impl.client.feed.DeclaredFeed;
 import io.borough.impl.client.feed.FeedStream;
+import io.borough.impl.client.outbox.OutboxClient;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
+import io.borough.impl.client.task.TaskClient;
+import io.borough.impl.client.write.BatchClient;
+import io.borough.impl.client.write.TransactionRun;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.topology.Feature;
@@ -218,7 +225,7 @@ public final class PartitionClient implements Partition {
   }
 
   /** Returns the sender of an upload's parts, whose keys begin with a prefix. */
-  PartSender parts(Buffer prefix) {
+  public PartSender parts(Buffer prefix) {
     Context context = CallerContext.of(calls.vertx());
     return new PartSender(calls, new UploadAnchor(calls, context, prefix, calls.timeoutMs()),
         calls.blobMemory().parts(), context);

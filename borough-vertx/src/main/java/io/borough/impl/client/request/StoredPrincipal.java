@@ -15,12 +15,12 @@ import io.borough.impl.wire.WireWriter;
 public final class StoredPrincipal {
   private StoredPrincipal() {}
 
-  static WireWriter write(WireWriter wire, Principal principal) {
+  public static WireWriter write(WireWriter wire, Principal principal) {
     return principal == null ? wire : wire.text(principal.name());
   }
 
   /** Writes a principal that further fields follow, and so a null text for nobody. */
-  static WireWriter writeBeforeMore(WireWriter wire, Principal principal) {
+  public static WireWriter writeBeforeMore(WireWriter wire, Principal principal) {
     return wire.nullableText(principal == null ? null : principal.name());
   }
 

@@ -3,7 +3,7 @@ package io.borough.impl.client.sweep;
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.info.MigrationReport;
 import io.borough.info.MigrationReport.Failure;
 import io.vertx.core.AsyncResult;

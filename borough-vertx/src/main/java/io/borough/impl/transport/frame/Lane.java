@@ -1,6 +1,6 @@
 package io.borough.impl.transport.frame;
 
-import io.borough.impl.message.MessageType;
+import io.borough.impl.transport.MessageType;
 
 /**
  * The ways from one node to another. Messages of one lane arrive in the order in which they were sent, and never wait

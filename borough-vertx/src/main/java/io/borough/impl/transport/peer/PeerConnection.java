@@ -3,9 +3,9 @@ package io.borough.impl.transport.peer;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.memory.ByteBudget;
-import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.ClusterIdentity;
+import io.borough.impl.transport.MessageType;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameSequence;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.KeyRange;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.AloneNode;
+import io.borough.impl.client.write.BatchClient;
+import io.borough.impl.client.write.Overlay;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Principal;
 import io.borough.error.RejectedException;
+import io.borough.impl.client.outbox.StoredMessage;
+import io.borough.impl.client.task.TaskRules;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.Command.Mutation.SetTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;

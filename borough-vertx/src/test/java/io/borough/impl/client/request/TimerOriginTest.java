@@ -2,7 +2,8 @@ package io.borough.impl.client.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.client.request.StoredTimer.CronText;
+import io.borough.impl.client.timer.StoredTimer;
+import io.borough.impl.client.timer.StoredTimer.CronText;
 import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command.Mutation.SetTimer;
 import io.borough.testing.UnitTest;

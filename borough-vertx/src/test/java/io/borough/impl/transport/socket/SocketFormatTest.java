@@ -4,7 +4,7 @@ import static io.borough.testing.Ids.busId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.borough.impl.message.MessageType;
+import io.borough.impl.transport.MessageType;
 import io.borough.impl.transport.frame.Lane;
 import io.borough.impl.wire.NettyBuffers;
 import io.borough.impl.wire.WireFormatException;

@@ -2,19 +2,19 @@ package io.borough.verticles.shard.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.message.OutboxMessages.Batch;
-import io.borough.impl.message.OutboxMessages.Delivered;
-import io.borough.impl.message.OutboxMessages.DeliveryFailure;
-import io.borough.impl.message.OutboxMessages.QueueCursor;
-import io.borough.impl.message.OutboxMessages.QueuePage;
-import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.message.outbox.OutboxMessages.Batch;
+import io.borough.impl.message.outbox.OutboxMessages.Delivered;
+import io.borough.impl.message.outbox.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.outbox.OutboxMessages.QueueCursor;
+import io.borough.impl.message.outbox.OutboxMessages.QueuePage;
+import io.borough.impl.message.outbox.OutboxMessages.QueuedMessage;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.info.NodeState;
 import io.borough.verticles.shard.outbox.ActiveQueues.Receiver;
-import io.borough.verticles.statemachine.NewMessage;
+import io.borough.verticles.statemachine.outbox.NewMessage;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

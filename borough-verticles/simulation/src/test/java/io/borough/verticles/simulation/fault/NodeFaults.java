@@ -1,6 +1,6 @@
 package io.borough.verticles.simulation.fault;
 
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.fault.Fault.Effect;
 import io.vertx.core.Future;

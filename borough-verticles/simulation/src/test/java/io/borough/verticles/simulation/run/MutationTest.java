@@ -35,7 +35,7 @@ class MutationTest {
 
   @Test
   void withoutTheOpenQueuesAFloorMakesDeadLetters() throws Exception {
-    replace("storage/FloorQueries.java", "request.receivers().hasPoint(receiver)", "false");
+    replace("storage/outbox/FloorQueries.java", "request.receivers().hasPoint(receiver)", "false");
     assertThat(failure("Transfers", 1)).contains("pending work", "kind=DEAD_LETTER");
   }
 
@@ -54,7 +54,7 @@ class MutationTest {
   @Test
   void withoutTheHoldABackupIsNoConsistentCut() throws Exception {
     replace("storage/apply/CommandApplier.java", "held && command.setsMark()", "false");
-    replace("storage/OutboxQueries.java", "store.holdsMessages()", "false");
+    replace("storage/outbox/OutboxQueries.java", "store.holdsMessages()", "false");
     assertThat(failure("Backups", 1)).containsPattern("the effects of Payment.*saved/");
   }
 
@@ -101,7 +101,7 @@ class MutationTest {
 
   @Test
   void withoutTheComparisonOfHeadsADownloadContinuesInAnotherBlob() throws Exception {
-    replace(CLIENT.resolve("partition/BlobReader.java"), " && now.value().equals(stored.value())", "");
+    replace(CLIENT.resolve("blob/BlobReader.java"), " && now.value().equals(stored.value())", "");
     assertThat(failure("Downloads", 5)).contains("a blob lacks chunk");
   }
 

@@ -25,7 +25,7 @@ import io.borough.verticles.offline.history.Event;
 import io.borough.verticles.offline.history.FormerValues;
 import io.borough.verticles.offline.history.WriteEvents;
 import io.borough.verticles.offline.history.WriteFilter;
-import io.borough.verticles.storage.AppliedWrite;
+import io.borough.verticles.storage.stopped.AppliedWrite;
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.io.OutputStream;

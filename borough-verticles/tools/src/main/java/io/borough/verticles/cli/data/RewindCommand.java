@@ -21,7 +21,7 @@ import io.borough.verticles.offline.ScratchFolder;
 import io.borough.verticles.offline.history.RewindPlan;
 import io.borough.verticles.offline.history.TaskLines;
 import io.borough.verticles.offline.history.UnplannedWrites;
-import io.borough.verticles.storage.AppliedWrite;
+import io.borough.verticles.storage.stopped.AppliedWrite;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;

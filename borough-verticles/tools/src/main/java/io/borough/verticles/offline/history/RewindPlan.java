@@ -9,7 +9,7 @@ import io.borough.impl.command.ImportFlag;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.offline.PartitionReplay;
 import io.borough.verticles.offline.history.Event.Kind;
-import io.borough.verticles.storage.AppliedWrite;
+import io.borough.verticles.storage.stopped.AppliedWrite;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedOutputStream;

@@ -3,7 +3,7 @@ package io.borough.verticles.offline.history;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.ImportFlag;
 import io.borough.verticles.offline.history.Event.Kind;
-import io.borough.verticles.storage.AppliedWrite;
+import io.borough.verticles.storage.stopped.AppliedWrite;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;

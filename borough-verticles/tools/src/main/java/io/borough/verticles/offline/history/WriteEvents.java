@@ -2,16 +2,16 @@ package io.borough.verticles.offline.history;
 
 import io.borough.KeyRange;
 import io.borough.impl.client.export.ExportLine;
-import io.borough.impl.client.request.StoredMessage;
-import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.client.outbox.StoredMessage;
+import io.borough.impl.client.task.TaskRules;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
 import io.borough.verticles.offline.history.Event.Kind;
-import io.borough.verticles.storage.AppliedWrite;
+import io.borough.verticles.storage.stopped.AppliedWrite;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Consumer;
 

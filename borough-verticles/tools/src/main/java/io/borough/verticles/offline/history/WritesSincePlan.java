@@ -6,7 +6,7 @@ import io.borough.impl.topology.Arc;
 import io.borough.verticles.offline.ReplayOfMany;
 import io.borough.verticles.offline.history.Event.Kind;
 import io.borough.verticles.offline.history.PlanFolder.Item;
-import io.borough.verticles.storage.AppliedWrite;
+import io.borough.verticles.storage.stopped.AppliedWrite;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.HashMap;

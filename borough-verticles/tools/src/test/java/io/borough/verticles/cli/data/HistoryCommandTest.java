@@ -4,8 +4,8 @@ import static io.vertx.core.buffer.Buffer.buffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Payload;
-import io.borough.impl.client.request.StoredMessage;
-import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.outbox.StoredMessage;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.OutboxChange;

@@ -8,7 +8,7 @@ import io.borough.Borough;
 import io.borough.Cron;
 import io.borough.Listing;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.request.ScheduleState;
+import io.borough.impl.client.timer.ScheduleState;
 import io.borough.info.ScheduleInfo;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.NodeTest;

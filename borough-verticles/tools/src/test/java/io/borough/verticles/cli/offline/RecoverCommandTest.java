@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Partition;
-import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;

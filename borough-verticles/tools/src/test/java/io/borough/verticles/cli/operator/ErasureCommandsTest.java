@@ -11,7 +11,7 @@ import io.borough.Turn;
 import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.command.CompleteErasure;
+import io.borough.impl.command.erasure.CompleteErasure;
 import io.borough.info.ErasureInfo;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;

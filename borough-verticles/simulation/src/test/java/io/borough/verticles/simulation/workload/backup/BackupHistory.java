@@ -2,7 +2,7 @@ package io.borough.verticles.simulation.workload.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Ring;
 import io.borough.verticles.backup.store.BackupId;

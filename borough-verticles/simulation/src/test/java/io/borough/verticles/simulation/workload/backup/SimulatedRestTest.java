@@ -95,7 +95,7 @@ class SimulatedRestTest {
   }
 
   private void assertStuck(int queues) {
-    assertThat(cluster.node(0).shards().stuckQueues().count()).as("in the status").isEqualTo(queues);
+    assertThat(cluster.node(0).shards().features().stuckQueues().count()).as("in the status").isEqualTo(queues);
     assertThat(metric("borough.messages.stuck")).isEqualTo(queues);
     assertThat(call(node -> node.outboxesNeedingAttention("", null, 10)).size()).isEqualTo(queues);
     assertThat(call(node -> node.partition(SENDER).outbox(null, 10)).get(0).isStuck()).isEqualTo(queues > 0);

@@ -2,7 +2,7 @@ package io.borough.verticles.simulation.workload.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.command.CompleteErasure;
+import io.borough.impl.command.erasure.CompleteErasure;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Ring;

@@ -33,7 +33,7 @@ import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
 import io.borough.verticles.simulation.workload.erasure.Secrets.Kind;
 import io.borough.verticles.simulation.workload.erasure.Secrets.Secret;
-import io.borough.verticles.storage.apply.ErasureTable;
+import io.borough.verticles.storage.erasure.ErasureTable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -2,13 +2,13 @@ package io.borough.verticles.simulation.workload.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.verticles.erasure.ErasureHost;
 import io.borough.verticles.erasure.ErasureVerticle;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
-import io.borough.verticles.storage.apply.ErasureTable;
+import io.borough.verticles.storage.erasure.ErasureTable;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;

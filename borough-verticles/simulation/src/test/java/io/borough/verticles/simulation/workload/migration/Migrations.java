@@ -11,7 +11,7 @@ import io.borough.Shared;
 import io.borough.Table;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.request.StoredVersion;
+import io.borough.impl.client.sweep.StoredVersion;
 import io.borough.info.MigrationReport;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.simulation.workload.Outcomes;

@@ -19,7 +19,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.RingSplit;
 import io.borough.options.ActorOptions;
-import io.borough.verticles.shard.ShardService;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.simulation.workload.Outcomes;
@@ -390,7 +390,7 @@ public final class Messages implements Workload {
     users.await(node -> order(node, from, 0, List.of(failing, behind)));
     drills.await("the message fails twice", () -> turnsMs.getOrDefault(failing, List.of()).size() > 1);
     drills.assertPause(turnsMs.get(failing).get(1) - turnsMs.get(failing).get(0), 0, lateMs);
-    drills.awaitNamed(from, true, ShardService::deadLetters);
+    drills.awaitNamed(from, true, ShardFeatures::deadLetters);
     drills.await("the next message arrives", () -> turnsMs.containsKey(behind));
     assertThat(turnsMs.get(failing)).hasSize(maxAttempts).allMatch(ms -> ms <= turnsMs.get(behind).get(0));
     assertThat(deadLetters(users, from)).last()
@@ -402,14 +402,14 @@ public final class Messages implements Workload {
       Plan stuck = plan(LATE, 0, ALWAYS, Fate.TAKEN, Undo.REFUSE, List.of());
       users.await(node -> order(node, to, 0, List.of(stuck)));
       try {
-        drills.awaitNamed(to, true, ShardService::stuckQueues);
+        drills.awaitNamed(to, true, ShardFeatures::stuckQueues);
       } finally {
         mended.add(stuck.script);
       }
     }
     drain(users);
-    drills.awaitNamed(from, false, ShardService::deadLetters);
-    drills.awaitNamed(to, false, ShardService::stuckQueues);
+    drills.awaitNamed(from, false, ShardFeatures::deadLetters);
+    drills.awaitNamed(to, false, ShardFeatures::stuckQueues);
   }
 
   @Override

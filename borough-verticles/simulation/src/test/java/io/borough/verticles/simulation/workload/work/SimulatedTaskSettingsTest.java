@@ -11,7 +11,7 @@ import io.borough.TaskResult;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.TaskLimits;

@@ -19,7 +19,7 @@ import io.borough.impl.probe.Probes;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
-import io.borough.verticles.shard.ShardService;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.workload.Outcomes;
 import io.borough.verticles.simulation.workload.Restored;
@@ -346,7 +346,7 @@ public final class Tasks implements Workload {
     users.cluster().runFor(Duration.ofMillis(SLACK_MS));
     assertThat(list(users, PARTITIONS.get(1))).first().extracting(TaskInfo::state, TaskInfo::failures)
         .containsExactly(TaskInfo.State.ENDED, 1);
-    drills.awaitNamed(PARTITIONS.get(1), true, ShardService::stuckTasks);
+    drills.awaitNamed(PARTITIONS.get(1), true, ShardFeatures::stuckTasks);
     drills.await("both end", () -> resultTurnsMs.get(failing).size() == 3 && resultTurnsMs.containsKey(stuck));
     assertThat(attemptsOf(stuck)).hasSize(MAX_ATTEMPTS);
     assertThat(attemptsOf(failing)).hasSize(SLOW_ATTEMPTS);
@@ -358,7 +358,7 @@ public final class Tasks implements Workload {
     }
     drills.awaitMetric("borough.tasks.ended.total", ended + 2);
     drills.awaitMetric("borough.tasks.failures.total", failures + MAX_ATTEMPTS + 4);
-    drills.awaitNamed(PARTITIONS.get(1), false, ShardService::stuckTasks);
+    drills.awaitNamed(PARTITIONS.get(1), false, ShardFeatures::stuckTasks);
   }
 
   @Override

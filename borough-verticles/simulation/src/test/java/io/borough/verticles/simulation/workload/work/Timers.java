@@ -13,7 +13,7 @@ import io.borough.Turn;
 import io.borough.impl.probe.Probes;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
-import io.borough.verticles.shard.ShardService;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.simulation.workload.Outcomes;
 import io.borough.verticles.simulation.workload.Restored;
@@ -332,7 +332,7 @@ public final class Timers implements Workload {
       assertThat(firing(drills, first, past).atMs() - setMs).as("the delay of a past timer").isLessThan(MAX_LATE_MS);
     }
     if (drills.hasShortPauses()) {
-      drills.awaitNamed(PARTITIONS.get(1), true, ShardService::stuckTimers);
+      drills.awaitNamed(PARTITIONS.get(1), true, ShardFeatures::stuckTimers);
     }
     Run<Step> run = firing(drills, first, failing);
     Timer timer = run.event().timer;
@@ -343,7 +343,7 @@ public final class Timers implements Workload {
         .isBetween(pausesMs * 3 / 4, pausesMs * 4 / 3 + failures * lateMs);
     assertThat(Duration.between(timer.next(), run.event().now).toMillis()).as("how late %s is", timer)
         .isBetween(-WorkDrills.SLACK_MS, lateMs);
-    drills.awaitNamed(PARTITIONS.get(1), false, ShardService::stuckTimers);
+    drills.awaitNamed(PARTITIONS.get(1), false, ShardFeatures::stuckTimers);
     drills.awaitMetric("borough.timers.ended.total", ended + 4);
   }
 

@@ -3,8 +3,9 @@ package io.borough.verticles.simulation.workload.work;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.ShardService;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
@@ -62,9 +63,9 @@ record WorkDrills(Users users) {
   }
 
   /** Waits until a partition's leader names it, or does not, among those that need an operator's attention. */
-  void awaitNamed(String partition, boolean named, Function<ShardService, Affected> affected) {
+  void awaitNamed(String partition, boolean named, Function<ShardFeatures, Affected> affected) {
     await(partition + " is named: " + named,
-        () -> affected.apply(shardsOf(partition)).partitions().contains(partition) == named);
+        () -> affected.apply(shardsOf(partition).features()).partitions().contains(partition) == named);
   }
 
   private ShardService shardsOf(String partition) {

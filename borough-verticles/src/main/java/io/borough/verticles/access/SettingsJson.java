@@ -1,0 +1,92 @@
+package io.borough.verticles.access;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.borough.impl.text.JsonLimits;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+
+/**
+ * Parses JSON that people write: it may have comments and trailing commas, and must not give one key two values, of
+ * which other parsers silently keep the last.
+ */
+public final class SettingsJson {
+  private static final JsonFactory PARSERS = JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS,
+      JsonReadFeature.ALLOW_YAML_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA).build();
+
+  private SettingsJson() {}
+
+  /**
+   * Returns the object of a text. The message of a failure has no value of the text, which may be a secret.
+   *
+   * @throws DecodeException when the text is not one JSON object; the message says where and why
+   * @throws IllegalArgumentException when a key has two values, whose path begins the message; or at a limit of the
+   *     parser
+   */
+  public static JsonObject parse(String text) {
+    try (JsonParser parser = PARSERS.createParser(text)) {
+      if (parser.nextToken() == null) {
+        throw new DecodeException("it is empty");
+      } else if (parser.currentToken() != JsonToken.START_OBJECT) {
+        throw new JsonParseException(parser, "it does not begin with {");
+      }
+      JsonObject object = object(parser, "");
+      if (parser.nextToken() != null) {
+        throw new JsonParseException(parser, "more follows after the closing }");
+      }
+      return object;
+    } catch (StreamConstraintsException e) {
+      throw new IllegalArgumentException("it " + JsonLimits.problem(e, null));
+    } catch (JsonProcessingException e) { // not kept as the cause, because its message quotes the text
+      JsonLocation at = e.getLocation();
+      throw new DecodeException((at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ")
+          + e.getOriginalMessage().replaceFirst("(?s)Unrecognized token .*", "a text needs double quotes")
+              .replaceFirst("(?s)(\\s*\\([^(]*\\[Source:|: enable `).*", "")); // Jackson's hints for programmers
+    } catch (IOException e) {
+      throw new UncheckedIOException(e); // a text in memory can always be read
+    }
+  }
+
+  private static JsonObject object(JsonParser parser, String path) throws IOException {
+    JsonObject object = new JsonObject();
+    while (parser.nextToken() != JsonToken.END_OBJECT) {
+      String key = parser.currentName();
+      parser.nextToken();
+      Object value = value(parser, path + key + ".");
+      if (object.containsKey(key) && !Objects.equals(object.getValue(key), value)) {
+        throw new IllegalArgumentException(path + key + ": is given twice, with different values");
+      }
+      object.put(key, value);
+    }
+    return object;
+  }
+
+  private static Object value(JsonParser parser, String path) throws IOException {
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> object(parser, path);
+      case START_ARRAY -> array(parser, path);
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getNumberValue();
+      case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+      case VALUE_NULL -> null;
+      default -> parser.getText();
+    };
+  }
+
+  private static JsonArray array(JsonParser parser, String path) throws IOException {
+    JsonArray array = new JsonArray();
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      array.add(value(parser, path));
+    }
+    return array;
+  }
+}

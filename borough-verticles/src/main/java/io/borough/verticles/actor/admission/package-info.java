@@ -1,8 +1,0 @@
-/**
- * Admission by time: when a call of an actor or a handler may begin, and which requests are refused because they would
- * be late.
- *
- * <p>Thread: the context of the actors or of the handler, except where a class says otherwise. Start reading at {@code
- * CallScheduler}. The decisions are in {@code Lateness} and {@code ThreadBudget}.
- */
-package io.borough.verticles.actor.admission;

@@ -1,0 +1,30 @@
+package io.borough.verticles.node;
+
+import io.borough.impl.client.bus.NodeBus;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+
+/**
+ * Serves requests from the event bus, for verticles that do not use Borough's API.
+ *
+ * <p>The addresses are {@code borough.<clusterName>} and {@code borough.<clusterName>.<clusterId>}; the second one is
+ * unique when two clusters have the same name. {@link NodeBus} serves them as it does the exposed addresses, which this
+ * verticle closes too. Thread: one event loop.
+ */
+public final class EventBusBridgeVerticle extends VerticleBase {
+  private final NodeBus bus;
+
+  public EventBusBridgeVerticle(NodeBus bus) {
+    this.bus = bus;
+  }
+
+  @Override
+  public Future<?> start() {
+    return bus.serveCluster();
+  }
+
+  @Override
+  public Future<?> stop() {
+    return bus.closeAddresses();
+  }
+}

@@ -1,0 +1,41 @@
+package io.borough.impl.client.blob;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * The value under a blob's key: the format (1 byte), the blob's id (16), its length (8) and the number of its chunks
+ * (4). All chunks but the last have one size, which the writer's limits have decided.
+ */
+record BlobHead(Buffer id, long length, int chunks) {
+  private static final byte FORMAT = 1;
+  private static final int BYTES = 29;
+
+  /** Returns whether a value, which may be null, is a head. */
+  static boolean isHead(Buffer value) {
+    return value != null && value.length() == BYTES && value.getByte(0) == FORMAT;
+  }
+
+  /** Reads a head, and throws {@code INVALID_ARGUMENT} for any other value. */
+  static BlobHead of(Buffer value) {
+    if (!isHead(value)) {
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the key has a value that is no blob"));
+    }
+    return new BlobHead(value.getBuffer(1, 17), value.getLong(17), value.getInt(25));
+  }
+
+  /** Returns the prefix of the keys of a blob's chunks, which the chunk's number follows. */
+  static Buffer chunksOf(Buffer key, Buffer id) {
+    return key.copy().appendByte((byte) 0).appendBuffer(id);
+  }
+
+  Buffer toValue() {
+    return Buffer.buffer().appendByte(FORMAT).appendBuffer(id).appendLong(length).appendInt(chunks);
+  }
+
+  /** Returns the size of all chunks but the last, given the size of any one. */
+  long chunkBytes(int number, int bytes) {
+    return Math.max(1, number > 0 && number == chunks - 1 ? (length - bytes) / number : bytes);
+  }
+}

@@ -1,0 +1,6 @@
+/**
+ * The messages of timers and schedules.
+ *
+ * <p>Threads: any.
+ */
+package io.borough.impl.message.timer;
