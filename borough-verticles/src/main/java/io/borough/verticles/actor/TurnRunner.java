@@ -4,7 +4,6 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.PartitionActor;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.async.TaskBatch;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.WaitProbe;
@@ -41,7 +40,7 @@ import org.slf4j.Logger;
  * <p>Thread: the context, except {@link #take} and {@link #stop}.
  */
 public final class TurnRunner {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.TurnRunner");
+  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.actor.TurnRunner");
   private static final long BLOCKED_MS = 1_000;
 
   private final TurnContext shared;
@@ -74,25 +73,21 @@ public final class TurnRunner {
     this.watchesWaits = Activation.mayAwait(context) && !options.isConcurrentWhenBlocked();
   }
 
-  /**
-   * Queues a request, or fails it with an error that says that nothing happened. Any thread.
-   *
-   * @param batch brings the request to the context, at the latest when the caller flushes it
-   */
-  public void take(TurnRequest request, TaskBatch batch) {
+  /** Queues a request, or fails it with an error that says that nothing happened. Any thread. */
+  public void take(TurnRequest request) {
     if (shared.slots().tryTake(request)) {
-      if (!post(batch, () -> enqueue(request))) { // its verticle is being undeployed
+      if (!post(() -> enqueue(request))) { // its verticle is being undeployed
         shared.requests().fail(request, TakenRequests.undeployed());
       }
     } else if (!shared.slots().mayContend()) {
       request.inbound().fail(RequestSlots.exhausted());
-    } else if (!post(batch, () -> contend(request))) {
+    } else if (!post(() -> contend(request))) {
       request.inbound().fail(TakenRequests.undeployed());
     }
   }
 
-  private boolean post(TaskBatch batch, Runnable task) {
-    return batch.offer(shared.context(), task) || CallerContext.runLater(shared.context(), watched(task));
+  private boolean post(Runnable task) {
+    return CallerContext.runLater(shared.context(), watched(task));
   }
 
   /** Vert.x reports no blocked virtual thread, so the runner warns when a request has waited for one. */

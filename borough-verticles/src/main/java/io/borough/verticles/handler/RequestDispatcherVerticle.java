@@ -1,7 +1,6 @@
 package io.borough.verticles.handler;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.TaskBatch;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.routing.RoutingTable;
@@ -78,7 +77,6 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private final RequestLimit.Count early; // requests that wait for the handlers of a node that starts
   private final Supplier<Context> functionContext;
   private final HandlerFailureLog failureLog = new HandlerFailureLog();
-  private final TaskBatch turns = new TaskBatch(); // of the current batch of messages
   private RequestGate gate; // set by start
   private HandlerRunner handlerRunner; // set by start
   private boolean retiring;
@@ -132,8 +130,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
         .on(WaitProbe.class, this::probe)
         .on(WithdrawCalls.class, this::withdraw)
         .on(Deliver.class, this::deliver)
-        .on(PauseRequests.class, gate::pause)
-        .onBatchEnd(turns::flush));
+        .on(PauseRequests.class, gate::pause));
   }
 
   /**
@@ -272,7 +269,6 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     vertx.setTimer(DEPLOYING_MS, timer -> {
       early.release();
       handleRequest(inbound);
-      turns.flush();
     });
   }
 
@@ -369,7 +365,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     if (runner == null) {
       request.inbound().fail(ErrorCode.NO_HANDLER.failure("the actors of node " + nodeId + " are being deployed"));
     } else {
-      runner.take(request, turns);
+      runner.take(request);
     }
   }
 
@@ -381,7 +377,6 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     if (runner == null) {
       inbound.reply(WaitReport.NONE);
     } else {
-      turns.flush(); // the call that it asks about may be among them
       runner.report(inbound);
     }
   }
@@ -391,7 +386,6 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     if (runner == null) {
       inbound.reply(new Ack());
     } else {
-      turns.flush();
       runner.withdraw(inbound);
     }
   }

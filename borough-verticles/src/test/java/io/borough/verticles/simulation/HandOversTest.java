@@ -123,6 +123,7 @@ class HandOversTest {
         .isEqualTo(new Cost(16, 2, 1, 4, 2));
   }
 
+  /** Each turn and each reply crosses alone. Batches of them lowered the measured rate on two busy cores by 7 %. */
   @Test
   void aBurstOfTurnsInAHundredPartitionsOfOneShard() {
     List<String> partitions = accounts().filter(each -> cluster.shardOf(each).equals(shards.get(0))).limit(BURST)
@@ -130,7 +131,7 @@ class HandOversTest {
 
     assertThat(cost(0, borough -> Future.all(
         partitions.stream().map(each -> borough.request(each, Payload.of(null))).toList())))
-        .isEqualTo(new Cost(22, 3, 2, 106, 0));
+        .isEqualTo(new Cost(312, 5, 2, 106, 0));
   }
 
   @Test

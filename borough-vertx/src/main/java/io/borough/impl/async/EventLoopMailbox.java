@@ -17,7 +17,6 @@ public final class EventLoopMailbox {
   private final Runnable afterTick;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
-  private final Runnable wakeUp = this::schedule;
   private volatile boolean closed;
 
   /**
@@ -33,7 +32,7 @@ public final class EventLoopMailbox {
   /** Adds a task, which never runs at once. Thread: any. */
   public void add(Runnable task) {
     tasks.add(task);
-    TaskBatch.wake(wakeUp);
+    schedule();
   }
 
   /** Drops every task from now on. */

@@ -1,7 +1,6 @@
 package io.borough.impl.transport;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.async.TaskBatch;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.BusId;
@@ -83,11 +82,6 @@ public interface Inbound<M extends WireMessage> {
   }
 
   void reply(WireMessage reply);
-
-  /** Replies to one of many calls. A caller on this node may get the reply only when the batch is flushed. */
-  default void reply(WireMessage reply, TaskBatch batch) {
-    reply(reply);
-  }
 
   void fail(BoroughException failure);
 

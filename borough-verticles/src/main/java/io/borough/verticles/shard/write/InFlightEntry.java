@@ -5,7 +5,6 @@ import static io.borough.impl.invariant.Invariants.broken;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
-import io.borough.impl.async.TaskBatch;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.WriteId;
@@ -195,19 +194,14 @@ public final class InFlightEntry {
           : ErrorCode.LEADERSHIP_LOST.failure("the entry was applied, but not while this replica led"));
       return;
     }
-    TaskBatch replies = new TaskBatch();
     for (int i = 0; i < writes.size(); i++) {
       CommandResult outcome = outcomes.get(i);
       if (outcome.status() != Status.APPLIED && outcome.status() != Status.REPEATED) {
-        replies.flush(); // a failure must not overtake the replies before it
         refuse(writes.get(i), outcome);
-      } else if (writes.size() == 1) {
-        writes.get(i).reply(new WriteReply(outcome.revision()));
       } else {
-        writes.get(i).reply(new WriteReply(outcome.revision()), replies);
+        writes.get(i).reply(new WriteReply(outcome.revision()));
       }
     }
-    replies.flush();
   }
 
   private static void refuse(Inbound<WriteRequest> write, CommandResult outcome) {

@@ -3,7 +3,6 @@ package io.borough.impl.transport.peer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.EventLoopMailbox;
-import io.borough.impl.async.TaskBatch;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -44,7 +43,6 @@ final class FrameReceiver {
   private final Consumer<List<Inbound<?>>> inboxes;
   private final RemoteInbound.Outlets outlets;
   private final Ticker ticker;
-  private final TaskBatch replies = new TaskBatch(); // of one frame; flushed before a failure, which must not overtake
 
   FrameReceiver(EventLoopMailbox tasks, ConnectionTable table, FrameSender sender, PendingCalls pending,
       ConnectionTable.Listeners events, ClusterIdentity cluster, RefusalLog refusals,
@@ -101,9 +99,7 @@ final class FrameReceiver {
     Contents contents = new Contents(lane, reader.cluster(), identity);
     try {
       reader.read(contents);
-      replies.flush();
     } catch (RuntimeException e) {
-      replies.flush();
       refusals.unreadable("frame", e);
       long linkId = reader.linkId();
       missing(lane, new FrameSequence.Gap(linkId, reader.seq(), linkId, reader.seq() + 1, false), true);
@@ -211,7 +207,7 @@ final class FrameReceiver {
     public void reply(long callId, WireMessage message) {
       PendingCalls.Call call = sentCall(callId);
       if (call != null) {
-        call.reply(message, replies);
+        call.reply(message);
       } else {
         pending.lateReply(link.busId(), message);
       }
@@ -221,7 +217,6 @@ final class FrameReceiver {
     public void fail(long callId, BoroughException failure) {
       PendingCalls.Call call = sentCall(callId);
       if (call != null) {
-        replies.flush();
         call.fail(failure);
       }
     }
@@ -257,14 +252,12 @@ final class FrameReceiver {
 
     @Override
     public void lost(FrameSequence.Gap lost) {
-      replies.flush();
       sender.failSent(lane, lost);
       events.linkBroken.fire(link.busId());
     }
 
     @Override
     public void bye() {
-      replies.flush();
       if (lane.saidBye()) { // the other lanes may still bring replies
         table.remove(link, "it has stopped");
       }

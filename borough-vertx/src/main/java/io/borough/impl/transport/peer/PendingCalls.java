@@ -4,8 +4,6 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.Contexts;
-import io.borough.impl.async.TaskBatch;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.CallBytes;
@@ -19,7 +17,6 @@ import io.borough.impl.transport.MessageType;
 import io.borough.impl.transport.OverloadRefusals;
 import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.wire.WireMessage;
-import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -227,31 +224,6 @@ public final class PendingCalls {
 
     @Override
     public void reply(WireMessage reply) {
-      Promise<WireMessage> promise = endWith(reply);
-      if (promise != null) {
-        complete(promise, reply);
-      }
-    }
-
-    @Override
-    public void reply(WireMessage reply, TaskBatch batch) {
-      if (ByteBudget.costOf(reply) > 0) { // it must count in the budget at once
-        batch.flush();
-        reply(reply);
-        return;
-      }
-      Promise<WireMessage> promise = endWith(reply);
-      if (promise == null) {
-        return;
-      }
-      Context caller = Contexts.of(promise);
-      if (caller == null || Contexts.inThread(caller) || !batch.offer(caller, () -> promise.complete(reply))) {
-        complete(promise, reply);
-      }
-    }
-
-    /** Ends the call, and returns the promise that takes the reply; null when the reply is late or dropped. */
-    private Promise<WireMessage> endWith(WireMessage reply) {
       bytes.end(); // a reply that has waited does not count against itself
       int size = ByteBudget.costOf(reply);
       Predicate<WireMessage> lost = lostReplies;
@@ -267,12 +239,12 @@ public final class PendingCalls {
       Promise<WireMessage> promise = end();
       if (promise == null) {
         lateReply(busId, reply);
+      } else {
+        complete(promise, reply, size);
       }
-      return promise;
     }
 
-    private void complete(Promise<WireMessage> promise, WireMessage reply) {
-      int size = ByteBudget.costOf(reply);
+    private void complete(Promise<WireMessage> promise, WireMessage reply, int size) {
       if (size > 0) { // the caller's thread may be behind
         account.reserve(size);
       }

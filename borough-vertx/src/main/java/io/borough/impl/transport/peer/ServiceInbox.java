@@ -7,7 +7,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.async.TaskBatch;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.transport.Inbound;
@@ -52,7 +51,6 @@ final class ServiceInbox {
   private final AtomicInteger size = new AtomicInteger(); // of waiting
   private final AtomicBoolean announced = new AtomicBoolean();
   private final AtomicReference<Serving> serving = new AtomicReference<>();
-  private final Runnable wakeUp = this::announceNow;
   private volatile long deliveries; // written by the serving context
 
   ServiceInbox(Vertx vertx, String address, MemoryPlan memory) {
@@ -96,10 +94,6 @@ final class ServiceInbox {
 
   /** Announces the added messages, unless an announcement is pending. */
   void announce() {
-    TaskBatch.wake(wakeUp);
-  }
-
-  private void announceNow() {
     if (!waiting.isEmpty() && announced.compareAndSet(false, true)) {
       long before = deliveries;
       boolean mayBeLost = bus.mayLoseWakeUps();
@@ -142,9 +136,7 @@ final class ServiceInbox {
     }
     int left = size.addAndGet(-batch.size());
     assert left >= 0 || broken("an inbox delivers more messages than it has counted");
-    if (!waiting.isEmpty()) {
-      announceNow();
-    }
+    announce();
     if (batch.isEmpty()) {
       return;
     }
