@@ -9,18 +9,15 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>peers</name>
-  <description>Measures Borough beside Pekko, DBOS, etcd, RheaKV and Hazelcast's IMap; built on demand</description>
+  <description>Measures Borough beside Pekko, DBOS and RheaKV; built on demand</description>
 
   <!-- One after the other, with a .mvn folder of their own: the runner starts when the others are built. -->
   <modules>
     <module>harness</module>
     <module>borough</module>
-    <module>etcd</module>
     <module>rheakv</module>
-    <module>imap</module>
     <module>pekko</module>
     <module>dbos</module>
-    <module>cluster</module>
     <module>runner</module>
   </modules>
 
@@ -33,8 +30,6 @@
 
     <borough.version>0.1.0-SNAPSHOT</borough.version>
     <!-- The peers are the versions that docs/reference/performance.md has measured. -->
-    <jetcd.version>0.8.7</jetcd.version>
-    <jetcd.netty.version>4.2.15.Final</jetcd.netty.version>
     <rheakv.version>1.3.15</rheakv.version>
     <pekko.version>1.7.0</pekko.version>
     <pekko.jdbc.version>1.1.1</pekko.jdbc.version>
@@ -42,8 +37,6 @@
     <!-- The one that DBOS comes with. -->
     <dbos.hikari.version>7.1.0</dbos.hikari.version>
     <postgresql.driver.version>42.7.15</postgresql.driver.version>
-    <!-- The one that Borough comes with. -->
-    <hazelcast.version>5.6.0</hazelcast.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.5</junit.version>

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** Keys in partitions of a cluster. One partition is one replicated log, as etcd and RheaKV have; many use them all. */
+/** Keys in partitions of a cluster. One partition is one replicated log, as RheaKV has; many use them all. */
 class BoroughStore implements Store {
   private static final String PARTITION = "bench";
 

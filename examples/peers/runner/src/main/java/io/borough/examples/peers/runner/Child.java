@@ -38,8 +38,7 @@ final class Child {
     this.log = log;
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(log.toFile());
     builder.environment().keySet().removeIf(variable -> variable.endsWith("JAVA_OPTIONS") // all get the same flags
-        || variable.endsWith("JAVA_TOOL_OPTIONS") || variable.startsWith("ETCD_")
-        || variable.startsWith("BOROUGH_") || variable.startsWith("PG"));
+        || variable.endsWith("JAVA_TOOL_OPTIONS") || variable.startsWith("BOROUGH_") || variable.startsWith("PG"));
     process = builder.start();
     Thread reader = new Thread(this::read, name + "-stdout");
     reader.setDaemon(true);

@@ -70,9 +70,7 @@ public final class Peers {
   /** Fails at once for what would be missed minutes later. */
   private void checkPrograms() throws IOException, InterruptedException {
     for (Setup setup : settings.setups()) {
-      if (setup.kind() == Setup.Kind.ETCD) {
-        Etcd.check(settings.etcd());
-      } else if (setup.kind().hasDatabase()) {
+      if (setup.kind().hasDatabase()) {
         Postgres.find(settings.postgres());
       } else if (setup.build() != null) {
         Jvm.librariesOf(setup.build());

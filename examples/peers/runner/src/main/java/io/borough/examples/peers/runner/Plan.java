@@ -15,15 +15,13 @@ import java.util.stream.Stream;
 /**
  * The processes of one system.
  *
- * @param servers the command of each
- * @param announced whether each says on stdout that it serves
+ * @param servers the command of each, which says on stdout that it serves
  * @param driver the command of its client
  */
-record Plan(List<List<String>> servers, boolean announced, List<String> driver) {
+record Plan(List<List<String>> servers, List<String> driver) {
   static final int SERVERS = 3;
   private static final String PACKAGE = "io.borough.examples.peers.";
   private static final String TRANSPORT = "--transport=";
-  private static final long ETCD_QUOTA_BYTES = 8L << 30; // it keeps every version: a long run passes the default
 
   /**
    * Plans a system on free ports.
@@ -34,9 +32,7 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
   static Plan of(Setup setup, Path folder, Settings settings, Postgres postgres) {
     return switch (setup.kind()) {
       case BOROUGH -> borough(setup, folder, settings);
-      case ETCD -> etcd(Jvm.of("etcd", setup.jvmFlags()), folder, settings.etcd());
       case RHEAKV -> rheaKv(Jvm.of("rheakv", setup.jvmFlags()), folder);
-      case IMAP -> imap(Jvm.of("imap", setup.jvmFlags()));
       case PEKKO, PEKKO_SINGLE -> pekko(Jvm.of("pekko", setup.jvmFlags()).with(postgres.passwordFlag()), postgres);
       case DBOS, DBOS_SINGLE -> dbos(Jvm.of("dbos", setup.jvmFlags()).with(postgres.passwordFlag()), postgres);
     };
@@ -56,7 +52,7 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
             Stream.of("node", "--data", node(folder, i), "--port", ports.get(i).toString(), "--base", base,
                 "--actor", Counters.ORDINARY + "*=" + PACKAGE + "borough.CounterActor"),
             flags.stream()).toList())),
-        true, jvm.command(PACKAGE + "borough.BoroughDriver", List.of(transport, base)));
+        jvm.command(PACKAGE + "borough.BoroughDriver", List.of(transport, base)));
   }
 
   /** Returns the flags of a node for an operation. A node gets no others, since older builds lack their classes. */
@@ -75,7 +71,7 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
 
   /** DBOS is a library in the driver, so its only servers are those of its database. */
   private static Plan dbos(Jvm jvm, Postgres postgres) {
-    return new Plan(List.of(), false,
+    return new Plan(List.of(),
         jvm.command(PACKAGE + "dbos.DbosDriver", List.of(postgres.jdbcUrl(), Integer.toString(postgres.standbys()))));
   }
 
@@ -85,21 +81,8 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
     return new Plan(
         each(i -> jvm.command(PACKAGE + "pekko.PekkoServer",
             List.of(ports.get(i).toString(), servers, postgres.jdbcUrl()))),
-        true, jvm.command(PACKAGE + "pekko.PekkoDriver",
+        jvm.command(PACKAGE + "pekko.PekkoDriver",
             List.of(servers, postgres.jdbcUrl(), Integer.toString(postgres.standbys()))));
-  }
-
-  private static Plan etcd(Jvm jvm, Path folder, String etcd) {
-    List<String> peers = urls(Ports.free(2 * SERVERS)); // the first half for each other, the second for clients
-    List<String> clients = peers.subList(SERVERS, 2 * SERVERS);
-    String cluster = String.join(",", IntStream.range(0, SERVERS).mapToObj(i -> "n" + i + "=" + peers.get(i)).toList());
-    return new Plan(
-        each(i -> List.of(etcd, "--name", "n" + i, "--data-dir", node(folder, i), "--logger", "zap",
-            "--log-level", "error", "--quota-backend-bytes", Long.toString(ETCD_QUOTA_BYTES),
-            "--listen-peer-urls", peers.get(i), "--initial-advertise-peer-urls", peers.get(i),
-            "--listen-client-urls", clients.get(i), "--advertise-client-urls", clients.get(i),
-            "--initial-cluster", cluster, "--initial-cluster-state", "new")),
-        false, jvm.command(PACKAGE + "etcd.EtcdDriver", clients));
   }
 
   private static Plan rheaKv(Jvm jvm, Path folder) {
@@ -108,24 +91,11 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
     return new Plan(
         each(i -> jvm.command(PACKAGE + "rheakv.RheaKvServer",
             List.of(node(folder, i), ports.get(i).toString(), servers))),
-        true, jvm.command(PACKAGE + "rheakv.RheaKvDriver", List.of(servers)));
-  }
-
-  private static Plan imap(Jvm jvm) {
-    List<Integer> ports = Ports.free(SERVERS);
-    List<String> members = Ports.addresses(ports);
-    return new Plan(
-        each(i -> jvm.command(PACKAGE + "imap.ImapServer",
-            List.of(ports.get(i).toString(), String.join(",", members)))),
-        true, jvm.command(PACKAGE + "imap.ImapDriver", members));
+        jvm.command(PACKAGE + "rheakv.RheaKvDriver", List.of(servers)));
   }
 
   private static List<List<String>> each(IntFunction<List<String>> command) {
     return IntStream.range(0, SERVERS).mapToObj(command).toList();
-  }
-
-  private static List<String> urls(List<Integer> ports) {
-    return Ports.addresses(ports).stream().map(address -> "http://" + address).toList();
   }
 
   private static String node(Path folder, int index) {

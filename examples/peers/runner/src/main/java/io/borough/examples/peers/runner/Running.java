@@ -36,10 +36,8 @@ final class Running {
     for (int i = 0; i < plan.servers().size(); i++) {
       servers.add(children.start(name + "-" + i, plan.servers().get(i)));
     }
-    if (plan.announced()) {
-      for (Child server : servers) {
-        server.readLine(START_SECONDS);
-      }
+    for (Child server : servers) {
+      server.readLine(START_SECONDS);
     }
     servers.addAll(database);
     driver = children.start(name + "-driver", plan.driver());

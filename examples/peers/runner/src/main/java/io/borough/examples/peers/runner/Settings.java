@@ -29,19 +29,18 @@ import java.util.stream.Stream;
  * @param storedCounters whether every counter of the services is written before the warm-up
  * @param roundTripMs what is added to each round trip between processes; 0 for plain loopback
  * @param data where the folder of the servers' data is made: the disk that is measured
- * @param etcd the command that runs etcd
  * @param postgres the folder of PostgreSQL's programs; null for Debian's
  * @param json where the report is written as JSON; null for nowhere
  * @param warnings a sentence for each flag that has no effect
  */
 record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int rounds, double seconds,
-    WarmUp.Limit warmUp, int keys, boolean storedCounters, double roundTripMs, Path data, String etcd, Path postgres,
+    WarmUp.Limit warmUp, int keys, boolean storedCounters, double roundTripMs, Path data, Path postgres,
     Path json, List<String> warnings) {
   static final String BOROUGH = "borough";
   static final String USAGE = """
       Measures systems side by side; all flags are optional:
-        --systems LIST    of borough,etcd,rheakv,imap,pekko,pekko-async,dbos,pekko-single,pekko-single-async,
-                          dbos-single; by default the first seven, as far as they can do one of the works
+        --systems LIST    of borough,rheakv,pekko,pekko-async,dbos,pekko-single,pekko-single-async,dbos-single;
+                          by default the first five, as far as they can do one of the works
         --work LIST       each is put, get, mixed, cas, turn, transfer, cart, count, pay or workflow, followed by
                             /64 for so many in flight, or /2000/s for arrivals at a fixed rate; and optionally
                             @1000 for so many partitions or actors instead of one,
@@ -68,15 +67,14 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
         --jvm LIST        flags for the JVMs of all systems, servers and drivers
         --round-trip MS   added between all processes, in a network namespace; needs root, python3 and ip
         --data FOLDER     where the servers keep their data meanwhile; target by default
-        --etcd PATH       the etcd to run; the one on the PATH by default
         --postgres FOLDER the folder with initdb and postgres; the newest /usr/lib/postgresql/*/bin by default
         --json FILE       where the report goes as JSON too""";
 
   private static final String BEFORE = "before";
   private static final Set<String> FLAGS = Set.of("--systems", "--work", "--rounds", "--seconds", "--warmup", "--keys",
-      "--shards", "--borough", "--before", "--add", "--jvm", "--data", "--etcd", "--postgres", "--json",
+      "--shards", "--borough", "--before", "--add", "--jvm", "--data", "--postgres", "--json",
       "--max-warmup", "--cold", "--round-trip", "--counters");
-  private static final String SYSTEMS = "borough,etcd,rheakv,imap,pekko,pekko-async,dbos";
+  private static final String SYSTEMS = "borough,rheakv,pekko,pekko-async,dbos";
   private static final String WORKS = "put/1,put/64,put/512,put/512@1000,get/1,get/64,get/512,mixed/64,"
       + "turn/1000/s@1000,turn/512@1000:1x60,turn/64:1x60,transfer/512@1000:1x60";
   private static final int COLD_SECONDS = 100;
@@ -132,7 +130,6 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
         number(flags, "--keys", "100000", Integer::valueOf, 1), storedCounters(flags),
         number(flags, "--round-trip", "0", Double::valueOf, 0),
         Path.of(flags.getOrDefault("--data", "target")),
-        flags.getOrDefault("--etcd", "etcd"),
         path(flags.get("--postgres")),
         path(flags.get("--json")), warnings);
   }
@@ -213,9 +210,7 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
     }
     Map<String, Contender> known = new LinkedHashMap<>();
     know(known, new Setup(BOROUGH, Kind.BOROUGH, path(flags.get("--borough")), borough));
-    know(known, new Setup("etcd", Kind.ETCD, null, jvm));
     know(known, new Setup("rheakv", Kind.RHEAKV, null, jvm));
-    know(known, new Setup("imap", Kind.IMAP, null, jvm));
     know(known, new Setup("pekko", Kind.PEKKO, null, jvm));
     know(known, new Setup("pekko-single", Kind.PEKKO_SINGLE, null, jvm));
     know(known, new Setup("dbos", Kind.DBOS, null, jvm));

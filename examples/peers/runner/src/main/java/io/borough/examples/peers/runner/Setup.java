@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 record Setup(String name, Kind kind, Path build, List<String> flags) {
   /** The product. */
   enum Kind {
-    BOROUGH, ETCD, RHEAKV, IMAP,
+    BOROUGH, RHEAKV,
     /** With two standbys of its database. */
     PEKKO,
     /** With one copy of its database. */
@@ -66,7 +66,7 @@ record Setup(String name, Kind kind, Path build, List<String> flags) {
     boolean workflow = row.work().operation() == Operation.WORKFLOW;
     return switch (kind) {
       case BOROUGH -> true;
-      case ETCD, RHEAKV, IMAP -> !row.slowFollower() && !row.work().needsActors();
+      case RHEAKV -> !row.slowFollower() && !row.work().needsActors();
       case PEKKO, PEKKO_SINGLE -> row.work().needsActors() && !workflow;
       case DBOS, DBOS_SINGLE -> workflow;
     };

@@ -21,9 +21,9 @@ class SettingsTest {
 
   @Test
   void defaultsThatMatchNothingAreLeftOut() {
-    assertEquals(List.of("borough", "etcd", "rheakv", "imap"), names(parse("--work put/64")));
+    assertEquals(List.of("borough", "rheakv"), names(parse("--work put/64")));
     assertEquals(List.of("borough", "pekko", "pekko-async"), names(parse("--work turn/64")));
-    assertTrue(parse("--systems etcd").rows().stream().noneMatch(row -> row.work().needsActors()));
+    assertTrue(parse("--systems rheakv").rows().stream().noneMatch(row -> row.work().needsActors()));
   }
 
   @Test
@@ -80,7 +80,7 @@ class SettingsTest {
   void theFlagsForAllJvmsReachEverySystem() {
     List<Setup> setups = parse("--before old --jvm -Xss1m,-Da=b --add other=pekko").setups();
 
-    assertEquals(7, setups.size());
+    assertEquals(5, setups.size());
     setups.forEach(setup -> assertEquals(List.of("-Xss1m", "-Da=b"), setup.jvmFlags(), setup.name()));
   }
 
@@ -104,8 +104,8 @@ class SettingsTest {
   void whatCannotBeMeasuredIsRefusedWithItsReason() {
     assertRefused(Map.of(
         "--systems borough,pekko --work put/1", "pekko can do none",
-        "--systems etcd --work put/1,turn/1", "can do turn/1",
-        "--systems etcd --work put/1,put/1+slow", "can do put/1+slow",
+        "--systems rheakv --work put/1,turn/1", "can do turn/1",
+        "--systems rheakv --work put/1,put/1+slow", "can do put/1+slow",
         "--systems redis", "redis is none of",
         "--work put/1@9+slow", "one partition",
         "--work put/1:0x5", "ROUNDSxSECONDS",
@@ -118,7 +118,7 @@ class SettingsTest {
         "--max-warmup 0", "no number",
         "--cold get/1", "none of plain puts",
         "--cold put/1+slow", "none of plain puts",
-        "--systems etcd --cold turn/1", "can do turn/1",
+        "--systems rheakv --cold turn/1", "can do turn/1",
         "--systems pekko-async --work cart/1", "pekko-async can do none",
         "--systems pekko --work turn/1,workflow/1", "can do workflow/1",
         "--counters old", "neither stored nor new",
@@ -130,7 +130,7 @@ class SettingsTest {
     assertEquals(List.of("--rounds is repeated, and only its last value counts"),
         parse("--rounds 1 --rounds 2").warnings());
     assertEquals(List.of("--shards has no effect, since no system is Borough"),
-        parse("--systems etcd --shards 4").warnings());
+        parse("--systems rheakv --shards 4").warnings());
     assertEquals(List.of(), parse("--shards 4 --add a=borough --add b=borough").warnings());
   }
 

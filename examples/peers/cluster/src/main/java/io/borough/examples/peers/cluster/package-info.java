@@ -1,2 +1,0 @@
-/** Measures the module {@code borough-cluster} beside vertx-hazelcast. Start at {@code Managers}. */
-package io.borough.examples.peers.cluster;
