@@ -4,7 +4,6 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.text.LogLimiter;
 import java.time.Duration;
 import org.slf4j.Logger;
-import org.slf4j.event.Level;
 
 /**
  * Logs what the code of a node's actors throws, at a limited rate. The lines above the limit have the level
@@ -28,8 +27,8 @@ final class ActorFailureLog {
    * @param text has one placeholder, for the partition
    */
   void warn(Logger log, boolean ofTrigger, String text, String partition, Throwable cause) {
-    long omitted = (ofTrigger ? ofTriggers : ofOthers).tryAcquire(ticker.nanos());
-    log.atLevel(omitted == LogLimiter.NO_LINE ? Level.DEBUG : Level.WARN).setCause(cause)
-        .log(omitted > 0 ? text + " (" + omitted + " such lines were omitted)" : text, partition);
+    if (!(ofTrigger ? ofTriggers : ofOthers).write(ticker.nanos(), more -> log.warn(text + more, partition, cause))) {
+      log.debug(text, partition, cause);
+    }
   }
 }

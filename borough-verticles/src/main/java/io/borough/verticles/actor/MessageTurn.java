@@ -62,7 +62,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   /** Likewise, a refusal may fill it further than the turn of a message. */
   private static final int OUTBOXES_WITH_REFUSALS = 3;
 
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.MessageTurn");
+  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.actor.MessageTurn");
   private static final LogLimiter DEAD_LETTER_LINES = new LogLimiter(10, Duration.ofMinutes(1));
 
   private final ActorCall call;
@@ -270,15 +270,13 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   }
 
   private void warnOfDeadLetter() {
-    long omitted = DEAD_LETTER_LINES.tryAcquire();
-    if (omitted != LogLimiter.NO_LINE && stored.isResult()) {
-      LOG.warn("Partition {} keeps dead letter {}: no turn has taken the answer of {}{}", name,
-          stored.question().number(), stored.question().answeredBy(),
-          omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");
-    } else if (omitted != LogLimiter.NO_LINE) {
-      LOG.warn("Partition {} keeps dead letter {}: {} has refused the message with {}, and no turn has undone it{}",
-          name, stored.refusal().number(), message.sender(), stored.refusal().why().reason(),
-          omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");
+    if (stored.isResult()) {
+      DEAD_LETTER_LINES.write(more -> LOG.warn("Partition {} keeps dead letter {}: no turn has taken the answer of"
+          + " {}{}", name, stored.question().number(), stored.question().answeredBy(), more));
+    } else {
+      DEAD_LETTER_LINES.write(more -> LOG.warn(
+          "Partition {} keeps dead letter {}: {} has refused the message with {}, and no turn has undone it{}",
+          name, stored.refusal().number(), message.sender(), stored.refusal().why().reason(), more));
     }
   }
 

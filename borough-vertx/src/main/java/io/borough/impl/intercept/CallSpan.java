@@ -5,6 +5,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.text.EscapedFailure;
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
 import io.vertx.core.Context;
 import io.vertx.core.spi.tracing.SpanKind;
 import io.vertx.core.spi.tracing.TagExtractor;
@@ -13,7 +14,6 @@ import io.vertx.core.tracing.TracingPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -28,7 +28,7 @@ final class CallSpan {
   static final CallSpan NONE = new CallSpan((attributes, failure) -> { });
 
   private static final EscapingLog LOG = new EscapingLog(CallSpan.class);
-  private static final AtomicBoolean WARNED = new AtomicBoolean();
+  private static final LogLimiter LINES = LogLimiter.inTotal(1);
   private static final TagExtractor<List<Map.Entry<String, String>>> TAGS = new TagExtractor<>() {
     @Override
     public int len(List<Map.Entry<String, String>> attributes) {
@@ -117,7 +117,7 @@ final class CallSpan {
     try {
       return tracing.get();
     } catch (Throwable e) {
-      if (WARNED.compareAndSet(false, true)) {
+      if (LINES.allows()) {
         LOG.warn("the tracer has failed, and a span is lost; its further failures are logged at the level DEBUG", e);
       } else {
         LOG.debug("the tracer has failed", e);

@@ -10,6 +10,7 @@ import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.Service;
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.Inbound;
@@ -40,7 +41,6 @@ final class RingFollower extends VerticleBase {
   private static final long ROLL_CALL_MS = 2_000; // the cluster manager may wait for a hanging member
   private static final long LOOK_UP_NANOS = 1_000_000_000L; // between two look-ups of the names in base
 
-  private static final int MAX_WARNED = 64;
   private static final EscapingLog LOG = new EscapingLog(RingFollower.class);
 
   private final Messenger messenger;
@@ -48,7 +48,7 @@ final class RingFollower extends VerticleBase {
   private final RoutingTable routes;
   private final NodeAnnouncement self;
   private final Promise<Void> ready = Promise.promise();
-  private final Set<String> warned = new HashSet<>(); // clusters
+  private final LogLimiter otherClusters = LogLimiter.inTotal(64);
   private final Function<List<String>, Set<String>> lookUp;
   private Future<Set<String>> base; // of the last look-up; set by start
   private Set<String> named; // by base, as far as is known
@@ -177,7 +177,7 @@ final class RingFollower extends VerticleBase {
   }
 
   private void askRing() {
-    membership.foreign().stream().filter(peer -> warned.size() < MAX_WARNED && warned.add(peer.clusterId()))
+    membership.foreign().stream().filter(peer -> otherClusters.allowsDistinct(peer.clusterId()))
         .forEach(peer -> LOG.warn("Another cluster of this name is on this bus: " + peer.clusterId() + " at "
             + peer.node().address() + "; this client belongs to " + membership.clusterId() + " and ignores it"));
     List<NodeAnnouncement> dataNodes = membership.all().stream()

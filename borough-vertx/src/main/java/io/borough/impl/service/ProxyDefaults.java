@@ -7,6 +7,7 @@ import io.borough.impl.codec.BusTypes;
 import io.borough.impl.codec.DataObjects;
 import io.borough.impl.codec.Elements;
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -14,7 +15,6 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 final class ProxyDefaults {
   private static final EscapingLog LOG = new EscapingLog(ProxyDefaults.class);
   private static final Set<Class<?>> INTEGERS = Set.of(Long.class, Short.class, Byte.class);
-  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet(); // at most one for each method
+  private static final LogLimiter LINES = LogLimiter.inTotal(Integer.MAX_VALUE); // at most one for each method
 
   private ProxyDefaults() {}
 
@@ -77,7 +77,7 @@ final class ProxyDefaults {
       return reply;
     } else if (type instanceof ParameterizedType && INTEGERS.contains(element)) {
       reply.headers().set(BusTypes.ITEMS, element.getName());
-    } else if (differs(result, type, element) && WARNED.add(operation.method().toString())) {
+    } else if (differs(result, type, element) && LINES.allowsDistinct(operation.method().toString())) {
       LOG.warn("A generated proxy misreads the result of " + operation.method().getDeclaringClass().getName() + "."
           + operation.method().getName() + " at this address. For proxies, expose the service with"
           + " BusOptions.setGeneratedProxies(true)");

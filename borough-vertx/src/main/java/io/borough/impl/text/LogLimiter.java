@@ -3,6 +3,7 @@ package io.borough.impl.text;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Limits the rate of the log lines of one kind, so that nobody who causes them fills the disk, and counts the lines
@@ -38,6 +39,29 @@ public final class LogLimiter {
     this.linesPerPeriod = linesPerPeriod;
     this.periodNanos = period.toNanos();
     this.available = burst;
+  }
+
+  /** Returns a limit that never begins anew, so that {@link #allowsDistinct} allows each line once. */
+  public static LogLimiter inTotal(int lines) {
+    return new LogLimiter(lines, Duration.ofNanos(Long.MAX_VALUE));
+  }
+
+  /**
+   * Writes a line unless it must be omitted, and returns whether it was written.
+   *
+   * @param line gets the end of its text, which counts the lines that were omitted before it, or is empty
+   */
+  public boolean write(long nowNanos, Consumer<String> line) {
+    long before = tryAcquire(nowNanos);
+    if (before != NO_LINE) {
+      line.accept(before == 0 ? "" : " (" + before + " such lines were omitted)");
+    }
+    return before != NO_LINE;
+  }
+
+  /** Does as {@link #write(long, Consumer)}, now. */
+  public boolean write(Consumer<String> line) {
+    return write(System.nanoTime(), line);
   }
 
   /** Returns how many lines were omitted before this one, or {@link #NO_LINE} when this one must be omitted. */

@@ -6,8 +6,6 @@ import io.borough.impl.topology.BusId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -25,11 +23,10 @@ public final class RefusalLog {
 
   private static final EscapingLog LOG = new EscapingLog(RefusalLog.class);
   private static final Duration LOG_PERIOD = Duration.ofMinutes(1);
-  private static final int MAX_NAMED = 64;
   private static final int MAX_NAME = 100;
 
   private final AtomicLong count = new AtomicLong();
-  private final Set<String> named = new HashSet<>(); // nodes of other versions that were logged
+  private final LogLimiter otherVersions = LogLimiter.inTotal(64);
   private final LogLimiter foreign = new LogLimiter(1, LOG_PERIOD);
   private final LogLimiter unreadable = new LogLimiter(1, LOG_PERIOD);
   private final LogLimiter messages = new LogLimiter(1, LOG_PERIOD);
@@ -70,7 +67,7 @@ public final class RefusalLog {
   public void otherVersion(String what, String sender, int version, int own) {
     count.incrementAndGet();
     String name = shown(sender);
-    if (named.size() < MAX_NAMED && named.add(name)) {
+    if (otherVersions.allowsDistinct(name)) {
       LOG.warn("Node " + name + " runs another version of Borough: its " + what + "s have format " + version
           + ", those of this node " + own + "; nothing of it is read, and nothing is sent to it");
     }

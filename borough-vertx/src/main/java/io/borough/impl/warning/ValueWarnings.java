@@ -1,8 +1,7 @@
 package io.borough.impl.warning;
 
+import io.borough.impl.text.LogLimiter;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -13,8 +12,7 @@ import java.util.function.Consumer;
  * <p>Thread: any.
  */
 public final class ValueWarnings {
-  private static final int MAX_LOGGED = 1_000;
-  private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
+  private static final LogLimiter LINES = LogLimiter.inTotal(1_000);
   private static final List<Consumer<String>> WATCHERS = new CopyOnWriteArrayList<>();
   private static volatile Consumer<String> log;
 
@@ -70,7 +68,7 @@ public final class ValueWarnings {
   /** Passes a warning to the watchers, and to the log unless the log has had it. */
   public static void warn(String warning) {
     WATCHERS.forEach(watcher -> watcher.accept(warning));
-    if (log != null && LOGGED.size() < MAX_LOGGED && LOGGED.add(warning)) {
+    if (log != null && LINES.allowsDistinct(warning)) {
       log.accept(warning);
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.UnitTest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,25 @@ class LogLimiterTest {
   void aPeriodBeginsWithItsFirstLine() {
     assertThat(acquireAt(new LogLimiter(1, PERIOD), -5_100, -4_101, -4_100, 900, 1_899, 1_900))
         .containsExactly(0L, NO_LINE, 1L, 0L, NO_LINE, 1L);
+  }
+
+  @Test
+  void aWrittenLineEndsWithTheCountOfThoseOmittedBeforeIt() {
+    LogLimiter limiter = new LogLimiter(1, PERIOD);
+    List<String> ends = new ArrayList<>();
+    assertThat(LongStream.of(0, 1, 2, 1_000).filter(nanos -> limiter.write(nanos, ends::add)).toArray())
+        .containsExactly(0, 1_000);
+    assertThat(ends).containsExactly("", " (2 such lines were omitted)");
+  }
+
+  @Test
+  void aTotalAllowsEachLineOnceAndNeverBeginsAnew() {
+    LogLimiter limiter = LogLimiter.inTotal(2);
+    long century = Duration.ofDays(36_500).toNanos();
+    assertThat(limiter.allowsDistinct("a", -century)).isTrue();
+    assertThat(limiter.allowsDistinct("a", 0)).isFalse();
+    assertThat(limiter.allowsDistinct("b", 0)).isTrue();
+    assertThat(limiter.allowsDistinct("c", century)).isFalse();
   }
 
   @Test

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * <p>Thread: any. Bound: about {@link #MAX_KEPT} partitions.
  */
 public final class VersionTroubles implements MetricSource {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.version.VersionTroubles");
+  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.actor.version.VersionTroubles");
   private static final int MAX_KEPT = 10_000;
   private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(15); // longer than a failing timer's longest pause
 
@@ -95,10 +95,7 @@ public final class VersionTroubles implements MetricSource {
   }
 
   private void add(String partition, Trouble trouble, String why) {
-    long omitted = lines.tryAcquire();
-    if (omitted != LogLimiter.NO_LINE) {
-      LOG.warn("A partition is not served: {}{}", why,
-          omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");
+    if (lines.write(more -> LOG.warn("A partition is not served: {}{}", why, more))) {
       forgetOld();
     }
     if (troubles.size() < MAX_KEPT || troubles.containsKey(partition)) {

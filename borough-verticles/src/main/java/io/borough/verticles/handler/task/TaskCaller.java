@@ -213,11 +213,9 @@ public final class TaskCaller {
     } catch (Throwable thrown) { // user code, such as the getters of a body
       problem = Failures.messageOf(thrown);
     }
-    long omitted = unusableLines.tryAcquire(ticker.nanos());
-    if (omitted != LogLimiter.NO_LINE) {
-      LOG.warn("the result of task {} of partition {} is unusable: {}{}", task.key(), task.partition(), problem,
-          omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");
-    }
+    String why = problem;
+    unusableLines.write(ticker.nanos(), more ->
+        LOG.warn("the result of task {} of partition {} is unusable: {}{}", task.key(), task.partition(), why, more));
     return TaskOutcome.ofFailure(attempts, TaskResult.UNUSABLE_RESULT, problem).inheriting(due.input()).toBuffer();
   }
 }
