@@ -73,8 +73,7 @@ public final class RouteExchange {
     if (!request.isEnded()) {
       request.pause();
       upgrade.start();
-      awaitsContinue = request.version() != HttpVersion.HTTP_1_0
-          && request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true);
+      awaitsContinue = UnreadBodyDrain.expectsContinue(request);
     }
     ended.future().onComplete(over -> drain());
     run(() -> {

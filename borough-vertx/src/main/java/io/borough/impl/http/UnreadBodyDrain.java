@@ -48,6 +48,12 @@ public final class UnreadBodyDrain {
     }
   }
 
+  /** Returns whether a client expects {@code 100 Continue}, and its version of HTTP has it. */
+  public static boolean expectsContinue(HttpServerRequest request) {
+    return request.version() != HttpVersion.HTTP_1_0
+        && request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true);
+  }
+
   /** Returns whether a part of the request's body was not read. */
   public static boolean isUnread(HttpServerRequest request) {
     if (request.isEnded() || request.version() == HttpVersion.HTTP_2) {

@@ -11,7 +11,6 @@ import io.borough.impl.memory.Reservation;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.syntax.BodyDigests;
-import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -216,7 +215,7 @@ public final class HttpExchange {
    * @throws io.borough.error.UnavailableException {@code OVERLOADED} when there is no capacity
    */
   public void reserveReadAhead(ByteBudget.Account budget) {
-    long declared = RequestHeaders.declaredLength(request);
+    long declared = UnreadBodyDrain.declaredLength(request);
     long bytes = declared < 0 ? READ_AHEAD_BYTES : Math.min(declared, READ_AHEAD_BYTES);
     if (ended || bytes < ByteBudget.COUNTED_BYTES || !UnreadBodyDrain.isUnread(request)) {
       return;
@@ -357,11 +356,9 @@ public final class HttpExchange {
    */
   public void reset() {
     if (!response().ended() && !response().closed()) {
-      response().reset(ErrorResponse.INTERNAL_ERROR);
+      ErrorResponse.reset(request);
       if (request.version() == HttpVersion.HTTP_2) {
         ForcedClose.unlessFlushed(request.connection(), PATIENCE_NANOS);
-      } else {
-        ForcedClose.now(request.connection());
       }
     }
     end();

@@ -9,14 +9,12 @@ import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Reservation;
 import io.borough.verticles.gateway.exchange.HttpExchange;
-import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import java.util.Set;
@@ -58,7 +56,7 @@ public final class BodyReader {
    * @param use the function; the bytes count against the budget until its future completes
    */
   public <T> Future<T> read(HttpExchange exchange, long maxBytes, ErrorCode tooLarge, Function<Buffer, Future<T>> use) {
-    if (RequestHeaders.declaredLength(exchange.request()) > maxBytes) {
+    if (UnreadBodyDrain.declaredLength(exchange.request()) > maxBytes) {
       return Future.failedFuture(tooLarge(tooLarge, maxBytes)); // before the client sends it
     }
     return start(exchange, maxBytes,
@@ -87,7 +85,7 @@ public final class BodyReader {
   }
 
   private <T> Future<T> start(HttpExchange exchange, Reading reading, Function<Start, Future<T>> use) {
-    long declared = RequestHeaders.declaredLength(exchange.request());
+    long declared = UnreadBodyDrain.declaredLength(exchange.request());
     // Bodies that wait would use up the window that all requests of an HTTP/2 connection share.
     boolean waits = declared >= LargeRequests.LARGE_BYTES && exchange.request().version() != HttpVersion.HTTP_2;
     Future<Start> read =
@@ -108,7 +106,7 @@ public final class BodyReader {
         throw mismatch;
       }
       work.run();
-    } else if (RequestHeaders.declaredLength(exchange.request()) > MAX_EMPTY_BYTES) {
+    } else if (UnreadBodyDrain.declaredLength(exchange.request()) > MAX_EMPTY_BYTES) {
       throw unwanted(exchange);
     } else { // without a length, as with chunks and HTTP/2, only the end tells
       start(exchange, MAX_EMPTY_BYTES, start -> {
@@ -167,10 +165,9 @@ public final class BodyReader {
     return body;
   }
 
-  /** Sends {@code 100 Continue} to a client that expects it, and whose version of HTTP has it. */
+  /** Sends {@code 100 Continue} to a client that expects it. */
   public static void sendContinue(HttpServerRequest request) {
-    if (request.version() != HttpVersion.HTTP_1_0
-        && request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)) {
+    if (UnreadBodyDrain.expectsContinue(request)) {
       request.response().writeContinue();
     }
   }

@@ -3,6 +3,7 @@ package io.borough.verticles.gateway.route;
 import io.borough.ServiceActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.route.Heeds.Part;
 import io.borough.verticles.gateway.syntax.BodyDigests;
@@ -82,7 +83,7 @@ public final class HeaderRules {
 
     /** Returns whether the value is the range of all bytes, as {@code curl -C -} sends it for a new upload. */
     boolean isWholeBody() {
-      long length = RequestHeaders.declaredLength(request);
+      long length = UnreadBodyDrain.declaredLength(request);
       return length > 0 && is("bytes 0-" + (length - 1) + "/" + length);
     }
   }

@@ -8,6 +8,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.http.PassedHeaders;
+import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.impl.intercept.TraceHeaders;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.topology.Feature;
@@ -20,7 +21,6 @@ import io.borough.verticles.gateway.flow.HeldResponses;
 import io.borough.verticles.gateway.flow.RequestBodyStream;
 import io.borough.verticles.gateway.syntax.BodyDigests;
 import io.borough.verticles.gateway.syntax.ContentKind;
-import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -106,7 +106,7 @@ public final class RequestRoute {
       send(exchange, target, Payload.of(null), body).onFailure(cause -> responses.sendFailure(exchange, cause));
     } else {
       Function<BodyReader.Start, Future<Void>> send = start -> sendBegun(exchange, target, start, contentType);
-      Future<Void> sent = kind == ContentKind.BYTES && RequestHeaders.declaredLength(request) < 0
+      Future<Void> sent = kind == ContentKind.BYTES && UnreadBodyDrain.declaredLength(request) < 0
           ? bodies.startWithin(exchange, maxBodyBytes, WHOLE_WAIT_MS, send)
           : bodies.start(exchange, maxBodyBytes, send);
       sent.onFailure(cause -> responses.sendFailure(exchange, cause));
@@ -115,7 +115,7 @@ public final class RequestRoute {
 
   /** Returns whether the handler is called before anything of the body is read. */
   private boolean isStreamed(HttpExchange exchange, PartitionRoutes.Target target, ContentKind kind) {
-    return RequestHeaders.declaredLength(exchange.request()) > maxBodyBytes
+    return UnreadBodyDrain.declaredLength(exchange.request()) > maxBodyBytes
         || kind == ContentKind.BYTES && exchange.digests() == BodyDigests.NONE && !node.hasTurns(target.partition());
   }
 

@@ -1,6 +1,5 @@
 package io.borough.verticles.gateway.syntax;
 
-import io.borough.impl.http.UnreadBodyDrain;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -9,11 +8,6 @@ public final class RequestHeaders {
   public static final String SEC_FETCH_SITE = "Sec-Fetch-Site";
 
   private RequestHeaders() {}
-
-  /** Returns the content length of a request, or -1 when it has none. */
-  public static long declaredLength(HttpServerRequest request) {
-    return UnreadBodyDrain.declaredLength(request);
-  }
 
   /** Returns whether a browser has sent a request other than GET or HEAD: it adds one of these headers. */
   public static boolean isFromBrowser(HttpServerRequest request) {
