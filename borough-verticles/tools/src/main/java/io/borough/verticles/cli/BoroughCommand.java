@@ -38,6 +38,7 @@ import io.borough.verticles.cli.operator.TaskLimitsCommand;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.EnvironmentDefaults;
+import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.FlagValues;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -203,7 +204,7 @@ public final class BoroughCommand implements Supplier<Console> {
             return new CommandLine.RunLast().execute(parsed);
           } catch (LinkageError e) {
             console.failed(name, JvmModules.explain(e).orElseThrow(() -> e));
-            return last.exitCodeOnExecutionException();
+            return failureCodeOf(last);
           }
         })
         .setExpandAtFiles(false) // a key may begin with @ and is not the name of a file
@@ -220,15 +221,18 @@ public final class BoroughCommand implements Supplier<Console> {
     String name = at.getCommandSpec().qualifiedName();
     console.failed(name, failure);
     console.err().println("Try '" + name + " --help'.");
-    return at.getCommandSpec().exitCodeOnInvalidInput();
+    return failureCodeOf(at.getCommandSpec());
   }
 
   private static int failed(Console console, Exception failure, CommandLine at, ParseResult parsed) {
     console.failed(at.getCommandSpec().qualifiedName(),
         JvmModules.explain(failure).map(Exception.class::cast).orElse(failure));
-    return failure instanceof CommandException known
-        ? known.exitCode()
-        : at.getCommandSpec().exitCodeOnExecutionException();
+    return failure instanceof CommandException known ? known.exitCode() : failureCodeOf(at.getCommandSpec());
+  }
+
+  /** Returns a command's exit code for invalid input, and for a failure that has no code of its own. */
+  private static int failureCodeOf(CommandSpec command) {
+    return command.userObject() instanceof NodeCommand ? ExitCodes.NODE_REFUSED : ExitCodes.FAILED;
   }
 
   /** Names the version in the jar's manifest, and the feature level, which tells releases of one version apart. */

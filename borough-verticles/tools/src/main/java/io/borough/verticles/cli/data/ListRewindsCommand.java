@@ -19,8 +19,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /** Lists the partitions of a plan. It needs no cluster. */
-@Command(name = "list", mixinStandardHelpOptions = true, exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
+@Command(name = "list", mixinStandardHelpOptions = true,
     description = "Lists the partitions of a plan, with the verdict on each and its reasons.")
 final class ListRewindsCommand implements Callable<Integer> {
   @ParentCommand

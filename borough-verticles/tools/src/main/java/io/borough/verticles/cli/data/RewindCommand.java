@@ -125,7 +125,7 @@ public final class RewindCommand extends PartitionCommand {
     gateway = node;
     cluster = new ServingCluster(node, console());
     BackupChoice choice = new BackupChoice(from, backup, null);
-    try (BackupTarget target = choice.open(); ScratchFolder folder = scratchFolder();
+    try (BackupTarget target = choice.open(); ScratchFolder folder = scratch.newFolder();
         PartitionReplay replay = open(target, cluster.backupIn(target, choice))) {
       rewind(target, replay, folder.path());
     } catch (BoroughException e) {
@@ -147,14 +147,6 @@ public final class RewindCommand extends PartitionCommand {
       throw failure("--undo: " + undo + " is not a new file, and no file is overwritten");
     } else if (!dryRun && !Files.isWritable(undo.toAbsolutePath().getParent())) {
       throw failure("--undo: the folder of " + undo + " is missing, or cannot be written");
-    }
-  }
-
-  private ScratchFolder scratchFolder() throws CommandException {
-    try {
-      return new ScratchFolder(scratch.folder());
-    } catch (IOException e) {
-      throw scratch.unusable(e);
     }
   }
 

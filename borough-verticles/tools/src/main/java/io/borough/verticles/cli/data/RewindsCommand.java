@@ -39,7 +39,7 @@ public abstract class RewindsCommand extends ClientCommand {
   private ScratchFlag scratch;
 
   @Command(name = "rewinds", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
-      exitCodeOnInvalidInput = ExitCodes.FAILED, description = "Rewinds many partitions.")
+      description = "Rewinds many partitions.")
   private record Group(Console get) implements Supplier<Console> {}
 
   /** Returns the command {@code rewinds} with its subcommands. */
@@ -77,7 +77,7 @@ public abstract class RewindsCommand extends ClientCommand {
     if (notExact != null) {
       throw failure(notExact + " only 'borough rewind' works, for one partition at a time");
     }
-    try (BackupTarget target = choice().open(); ScratchFolder folder = scratchFolder()) {
+    try (BackupTarget target = choice().open(); ScratchFolder folder = scratch.newFolder()) {
       work(gateway, target, folder.path());
     } catch (BoroughException e) {
       throw CommandException.of(e);
@@ -86,14 +86,6 @@ public abstract class RewindsCommand extends ClientCommand {
 
   abstract void work(RewindsGateway gateway, BackupTarget target, Path scratchFolder)
       throws IOException, CommandException;
-
-  private ScratchFolder scratchFolder() throws CommandException {
-    try {
-      return new ScratchFolder(scratch.folder());
-    } catch (IOException e) {
-      throw scratch.unusable(e);
-    }
-  }
 
   final Path planFolder() {
     return planFolder;

@@ -22,8 +22,6 @@ import picocli.CommandLine.ParentCommand;
 /** Base class of the commands that send requests to a node. */
 @Command(
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
     footerHeading = "%nExit codes:%n",
     footer = {
       "  0  done", "  1  the key, node, shard or dead letter does not exist",

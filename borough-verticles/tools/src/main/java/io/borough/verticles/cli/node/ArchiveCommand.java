@@ -10,8 +10,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "archive",
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
       "Writes a class data sharing (CDS) archive into the directory lib; nodes then start in about half the time.",
       "Run it after installing, and after each change of Java or of the jars: the JVM ignores an outdated archive."

@@ -25,8 +25,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "ca",
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
       "Makes the certificates of a cluster: 'init' an authority, and 'issue' a certificate for each node and client."
     })
@@ -92,8 +90,6 @@ public final class CaCommand {
   @Command(
       name = "init",
       mixinStandardHelpOptions = true,
-      exitCodeOnInvalidInput = ExitCodes.FAILED,
-      exitCodeOnExecutionException = ExitCodes.FAILED,
       description = "Makes a certificate authority (CA), which signs the certificates of one cluster.")
   private static final class Init extends Step {
     @Option(names = "--cluster", paramLabel = "NAME", description = "The cluster's name; borough by default.")
@@ -118,8 +114,6 @@ public final class CaCommand {
   @Command(
       name = "issue",
       mixinStandardHelpOptions = true,
-      exitCodeOnInvalidInput = ExitCodes.FAILED,
-      exitCodeOnExecutionException = ExitCodes.FAILED,
       description = {
         "Makes a certificate and its key for a node or a client, in a directory that 'borough node"
             + " --certificates' takes.",

@@ -28,8 +28,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "node",
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.NODE_REFUSED,
-    exitCodeOnExecutionException = ExitCodes.NODE_REFUSED,
     description = {
       "Runs a node. It prints one line of JSON to stdout when it is ready, and logs to stderr.",
       "SIGTERM and SIGINT stop it with exit code 0. Exit code 1 when it cannot start."

@@ -16,8 +16,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "openapi",
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
     description = "Prints the OpenAPI 3.1 document of a typed service. Needs no node.")
 public final class OpenApiCommand implements Callable<Integer> {
   private final Console console;

@@ -20,15 +20,12 @@ import picocli.CommandLine.Option;
     name = "token",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
     description = "Makes the tokens with which clients use the gateway.")
 public final class TokenCommand {
   /** Makes a token. */
   @Command(
       name = "new",
       mixinStandardHelpOptions = true,
-      exitCodeOnInvalidInput = ExitCodes.FAILED,
-      exitCodeOnExecutionException = ExitCodes.FAILED,
       description = {
         "Makes a token, adds its line to the tokens file (security.tokensPath), and prints the token.",
         "The file has only the token's hash: nobody can find the token there, and it is not shown again. Nodes that",

@@ -18,8 +18,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "adopt",
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
       "Lets a node start from a copy of its data directory, for example on a new disk. Without this the start"
           + " is refused (DATA_DIR_COPIED). Use it only when the original will not run again and has written nothing"

@@ -37,8 +37,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
       "Reads every byte of a backup, compares it with its checksum, and opens and reads the store of each shard. Needs",
       "no cluster, and writes nothing to the target.",

@@ -27,8 +27,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "recover",
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
       "Makes the newest remaining copy of a shard its only one, when a majority of the copies is lost"
           + " permanently. Stop all nodes first, and give the data directories of the surviving nodes. Without --yes"

@@ -31,8 +31,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "restore",
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
       "Makes the data directory of the first node of a new cluster from a backup. Start that node without"
           + " --base, and let empty nodes join it. Timers, messages and tasks wait for 'borough resume'. Repeat it if"

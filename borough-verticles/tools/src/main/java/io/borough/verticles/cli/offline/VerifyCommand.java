@@ -26,8 +26,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
       "Reads every byte of the data directory of a node that is stopped, and writes nothing. Verifies the"
           + " checksums of the logs, of the stores and of the snapshots, and that they are consistent with each other.",

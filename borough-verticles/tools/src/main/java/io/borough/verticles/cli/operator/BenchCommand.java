@@ -40,8 +40,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,
-    exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
       "Measures a cluster with a closed loop: a fixed number of operations is in flight, and each completed one is",
       "followed by another. With --embedded it starts nodes, uses them as a client node does, and removes them.",

@@ -1,5 +1,6 @@
 package io.borough.verticles.cli.shell;
 
+import io.borough.verticles.offline.ScratchFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
@@ -13,6 +14,15 @@ public final class ScratchFlag {
 
   public Path folder() {
     return folder;
+  }
+
+  /** Makes a new folder within the flag's folder. */
+  public ScratchFolder newFolder() throws CommandException {
+    try {
+      return new ScratchFolder(folder);
+    } catch (IOException e) {
+      throw unusable(e);
+    }
   }
 
   /** Returns the failure of a command that cannot use the folder. */
