@@ -11,7 +11,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.PromiseInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.spi.cluster.ClusterManager;
@@ -55,11 +54,6 @@ public final class Contexts {
   /** Returns a promise whose future calls its listeners on the context. */
   public static <T> Promise<T> promise(Context context) {
     return ((ContextInternal) context).promise();
-  }
-
-  /** Returns the context on which a promise's future calls its listeners; null when it has none. */
-  public static Context of(Promise<?> promise) {
-    return promise instanceof PromiseInternal<?> bound ? bound.context() : null;
   }
 
   /** Returns a future that has succeeded and calls its listeners on the context. */

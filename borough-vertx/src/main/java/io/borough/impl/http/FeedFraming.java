@@ -68,10 +68,6 @@ enum FeedFraming {
     return 0;
   }
 
-  String contentType() {
-    return contentType;
-  }
-
   /** Sets the head of a response, and appends what comes before the first event. */
   void putHead(HttpServerResponse response, Buffer out) {
     response.putHeader(HttpHeaders.CONTENT_TYPE, contentType)

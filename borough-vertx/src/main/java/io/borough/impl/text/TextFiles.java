@@ -36,12 +36,6 @@ public final class TextFiles {
     return new String(content, charsetOf(content)).replaceAll("(?m)^\ufeff", "");
   }
 
-  /** Returns a text file in UTF-8 without a byte order mark. Other content, such as DER, is returned as it is. */
-  public static byte[] toUtf8(byte[] content) {
-    boolean isMarked = byteAt(content, 0) == 0xef && byteAt(content, 1) == 0xbb && byteAt(content, 2) == 0xbf;
-    return isMarked || !charsetOf(content).equals(UTF_8) ? decode(content).getBytes(UTF_8) : content;
-  }
-
   /** Returns the encoding by the byte order mark, or else by the zero bytes of a first character that is ASCII. */
   public static Charset charsetOf(byte[] content) {
     int first = byteAt(content, 0);

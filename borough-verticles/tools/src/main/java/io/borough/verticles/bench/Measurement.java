@@ -73,14 +73,6 @@ public final class Measurement {
     return nanos.getMaxValue() / 1e6;
   }
 
-  /** Adds a measurement of the same period. */
-  void add(Measurement other) {
-    nanos.add(other.nanos);
-    other.errors.forEach((code, count) -> errors.merge(code, count, Long::sum));
-    units += other.units;
-    seconds = Math.max(seconds, other.seconds);
-  }
-
   JsonObject toJson() {
     JsonObject failures = new JsonObject();
     errors.forEach(failures::put);
