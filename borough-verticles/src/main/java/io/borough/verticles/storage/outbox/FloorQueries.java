@@ -25,7 +25,7 @@ import org.rocksdb.RocksIterator;
 public final class FloorQueries {
   private FloorQueries() {}
 
-  static StoredMarks marks(OutboxStore store, StoredMarksRequest request) {
+  public static StoredMarks marks(OutboxStore store, StoredMarksRequest request) {
     Mark after = request.after();
     byte[] first = after == null ? KeySpace.MARK.prefix()
         : KeyLayout.after(OutboxLayout.mark(KeyLayout.prefix(after.receiver()), after.sender()));
@@ -51,7 +51,7 @@ public final class FloorQueries {
    *
    * <p>The child of a split continues from the revision of the narrowing. So the arc must be whole during the read.
    */
-  static FloorPage floor(OutboxStore store, FloorRequest request) {
+  public static FloorPage floor(OutboxStore store, FloorRequest request) {
     QueueName after = request.after();
     byte[] first = after == null ? KeySpace.QUEUE.prefix()
         : KeyLayout.after(OutboxLayout.queue(KeyLayout.prefix(after.sender()), after.receiver()));

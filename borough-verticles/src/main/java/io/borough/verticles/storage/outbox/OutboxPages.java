@@ -41,7 +41,7 @@ public final class OutboxPages {
     this.limit = Math.min(limit, MAX_ITEMS);
   }
 
-  static OutboxPage messages(ReadableStore store, OutboxRequest request) {
+  public static OutboxPage messages(ReadableStore store, OutboxRequest request) {
     store.settle(JournalLayout.OUTBOXES);
     byte[] prefix = KeyLayout.prefix(request.partition());
     OutboxPage page = store.onCurrent(current -> current.use("list messages",
@@ -50,7 +50,7 @@ public final class OutboxPages {
     return page;
   }
 
-  static DeadLettersPage deadLetters(ReadableStore store, DeadLettersRequest request) {
+  public static DeadLettersPage deadLetters(ReadableStore store, DeadLettersRequest request) {
     byte[] prefix = KeyLayout.prefix(request.partition());
     DeadLettersPage page = store.onCurrent(current -> current.use("list dead letters",
         db -> new OutboxPages(db, prefix, request.limit()).deadLetters(request.after())));

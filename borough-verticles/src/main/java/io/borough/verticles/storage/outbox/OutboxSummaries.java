@@ -77,7 +77,7 @@ public final class OutboxSummaries {
   }
 
   /** Returns the ages of the next queues of the shard's partitions. */
-  static QueueAges ages(ReadableStore store, QueueAgesRequest request) {
+  public static QueueAges ages(ReadableStore store, QueueAgesRequest request) {
     store.settle(JournalLayout.OUTBOXES);
     QueueName after = request.after();
     Arc arc = store.arc();
@@ -122,7 +122,7 @@ public final class OutboxSummaries {
   }
 
   /** Returns the next outboxes; perhaps none, although there are more. */
-  static OutboxesPage list(ReadableStore store, OutboxesRequest request, Ticker ticker) {
+  public static OutboxesPage list(ReadableStore store, OutboxesRequest request, Ticker ticker) {
     store.settle(JournalLayout.OUTBOXES);
     long untilNanos = ticker.nanos() + MAX_NANOS;
     return PartitionQueries.withinArc(store, request.shard(), request.point(), arc -> store.onCurrent(current ->

@@ -123,12 +123,12 @@ final class SimulatedMachine implements Machine, ClientNode.VertxSource {
 
   @Override
   public Shards shards(NodeId self, Membership membership, RoutingTable routes) {
-    return (config, messenger, opened, peers, table, courier, functions) -> {
+    return (config, messenger, opened, peers, table, features) -> {
       stores = opened;
       // RocksDB's threads would decide which files a checkpoint has, and when a purge finds its old files deleted.
       List.of(stores.settings().fresh(), stores.settings().existing())
           .forEach(options -> options.setDisableAutoCompactions(true).setAvoidUnnecessaryBlockingIO(false));
-      host = logs.verticle(life, config, messenger, opened, peers, table, courier, functions);
+      host = logs.verticle(life, config, messenger, opened, peers, table, features);
       return host;
     };
   }
