@@ -14,6 +14,7 @@ import io.borough.testing.UnitTest;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -316,6 +317,23 @@ class NamedRunsTest {
     succeed(memory, 1);
 
     assertThat(memory.state()).isEqualTo(SUCCEEDED);
+  }
+
+  /** NamedRunsOnReleaseTest has a real node of that release. */
+  @Test
+  void aRunIsStillNamedAfterTheReleaseOfLevel13HasWrittenIt() {
+    RunInMemory memory = new RunInMemory(payroll("ann", "ann"));
+    JsonObject row = memory.entries.get(RunRow.KEY).toJsonObject();
+    row.fieldNames().retainAll(List.of("format", "id", "version", "state", "number", "started", "open", "level",
+        "idsByPosition")); // the release drops the fields that it does not know
+    memory.entries.put(RunRow.KEY, row.toBuffer());
+
+    memory.load(payroll("ann", "ann"));
+    succeed(memory, 1);
+
+    assertThat(calls(memory)).containsExactly("pay[\"ann\",5]");
+    assertThat(memory.run.row.blockedBy.message()).contains("two steps have the name pay-ann");
+    assertThat(row.getBoolean("idsByPosition")).as("whether the release gives it ids by names").isTrue();
   }
 
   @Test

@@ -18,6 +18,9 @@ public final class RunRow {
   private static final int FORMAT = 1; // of this value and of the steps
   private static final int OWN_DIGITS = 20; // of a round's id; all rounds of a run share the other twelve
 
+  /** The stored level of a named run. The release of level 13 keeps that field, and would drop a new one. */
+  private static final int NAMED = 1_000;
+
   public final String id;
   public final int version;
   public final Instant started;
@@ -66,9 +69,9 @@ public final class RunRow {
     RecordJson json = new RecordJson(null).with("format", FORMAT).with("id", id).with("version", version)
         .with("state", state).with("number", number).with("started", started).with("deadline", deadline)
         .with("ended", ended).with("open", open).with("cancelled", cancelled).with("failure", failure)
-        .with("blockedBy", blockedBy).with("refusedSettlement", refusedSettlement).with("level", level)
+        .with("blockedBy", blockedBy).with("refusedSettlement", refusedSettlement).with("level", named ? NAMED : level)
         .with("round", round > 1 && level >= LEVEL_13 ? round : null).with("firstInput", firstInput)
-        .with("idsByPosition", idsByPosition).with("named", named);
+        .with("idsByPosition", idsByPosition || named);
     if (parent != null) {
       json.with("parent", parent.partition()).with("parentStep", parent.step())
           .with("parentRevision", parent.revision()).with("reported", reported)
@@ -85,9 +88,9 @@ public final class RunRow {
           "the value " + VALUE + " has the format " + fields.getValue("format") + ", and this code reads " + FORMAT);
     }
     RunRow row = new RunRow(json.required("id"), fields.getInteger("version"), json.time("started"));
-    row.level = fields.getInteger("level", 0);
+    row.named = fields.getInteger("level", 0) == NAMED;
+    row.level = row.named ? LEVEL_13 : fields.getInteger("level", 0);
     row.idsByPosition = fields.getBoolean("idsByPosition", false);
-    row.named = fields.getBoolean("named", false);
     row.number = fields.getLong("number");
     row.state = WorkflowState.valueOf(json.required("state"));
     row.deadline = json.time("deadline");
