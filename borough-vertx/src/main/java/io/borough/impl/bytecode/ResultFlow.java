@@ -278,6 +278,7 @@ final class ResultFlow {
         lostTrack = true;
         push(Value.OTHER);
       } else if (callee.isConstructor()) {
+        lostTrack |= hasLogic(code.codeOf(callee));
         fill(popped);
       } else if (callee.checksNull() && popped.get(0) == Value.RESULT) {
         push(popped.get(0));
@@ -289,6 +290,12 @@ final class ResultFlow {
       } else {
         invokeHelper(popped);
       }
+    }
+
+    /** Returns whether a constructor may do more than fill its object. It is null if its code is unknown. */
+    private static boolean hasLogic(MethodCode constructor) {
+      return constructor != null && constructor.instructions().values().stream()
+          .anyMatch(each -> each.kind == Kind.THROW || each.kind == Kind.INVOKE && !each.member.computes());
     }
 
     private Value recordedCall(List<Value> popped) {

@@ -716,6 +716,22 @@ class RecordingFunctionsTest {
     takeWarning("cannot be checked: it may replace the result");
   }
 
+  private record Noted(long cents, List<Long> all) {
+    Noted {
+      all.add(cents);
+    }
+  }
+
+  @Test
+  void aResultThatAConstructorHandsOnIsNotTakenForAValueOfTheFunction() {
+    assertThat(step(bank -> {
+      List<Long> all = new ArrayList<>();
+      new Noted(bank.owed(), all);
+      return all.get(0);
+    }).readResult(Buffer.buffer("5"))).isEqualTo(5);
+    takeWarning("cannot be checked: it may replace the result");
+  }
+
   private void takeWarning(String text) {
     assertThat(warnings).singleElement().asString().contains(text, ADVICE);
     warnings.clear();
