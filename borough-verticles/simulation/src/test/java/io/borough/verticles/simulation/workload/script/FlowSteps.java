@@ -84,6 +84,11 @@ final class FlowSteps implements Steps {
         : withRound("book-".repeat(1 + 9 * action.variant()) + action.id() + "-" + booking.member());
   }
 
+  /** Returns whether a stored step of a named run may be an action's. A long name has lost the action's id. */
+  static boolean mayBeOf(String step, Action action) {
+    return step.startsWith(action.variant() == 0 ? "book-" + action.id() + "-" : "book-book-");
+  }
+
   private int read(int signal) {
     approver = signal / APPROVERS;
     return signal % APPROVERS;

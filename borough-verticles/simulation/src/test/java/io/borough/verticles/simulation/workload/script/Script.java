@@ -106,14 +106,15 @@ record Script(int number, boolean paysFee, List<Statement> body) {
         || awaitsMembersInTurn(each.alternative()));
   }
 
-  /** Returns whether the script has an undo that takes the result of its step. */
-  boolean undoesByResult() {
-    return undoesByResult(body);
+  /** Returns the tasks and calls whose undos take their results. */
+  Stream<Action> undoneByResult() {
+    return actionsOf(body)
+        .filter(each -> each.undo() == Undo.BY_RESULT && (each.kind() == Kind.TASK || each.kind() == Kind.CALL));
   }
 
-  private static boolean undoesByResult(List<Statement> block) {
-    return block.stream().anyMatch(each -> each.actions().stream().anyMatch(action -> action.undo() == Undo.BY_RESULT)
-        || undoesByResult(each.body()) || undoesByResult(each.alternative()));
+  private static Stream<Action> actionsOf(List<Statement> block) {
+    return block.stream().flatMap(each ->
+        Stream.concat(each.actions().stream(), Stream.concat(actionsOf(each.body()), actionsOf(each.alternative()))));
   }
 
   /** Returns whether the script runs as a named workflow, and not as one of {@code WorkflowDeclaration.of}. */

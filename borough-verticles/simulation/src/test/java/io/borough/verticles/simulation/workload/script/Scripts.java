@@ -229,7 +229,8 @@ public final class Scripts implements Workload {
   }
 
   private static boolean lacksResultsUndo(Script script, WorkflowFailure cause) {
-    return cause.reason().equals("UNDO_REFUSED") && cause.message().contains("NO_UNDO") && script.undoesByResult();
+    return cause.reason().equals("UNDO_REFUSED") && cause.message().contains("NO_UNDO")
+        && script.undoneByResult().anyMatch(action -> FlowSteps.mayBeOf(cause.step(), action));
   }
 
   private List<Line> journal(Users at) {
