@@ -94,6 +94,13 @@ class MutationTest {
   }
 
   @Test
+  void withIdsThatFollowItsArgumentsANamedRunGivesATaskASecondId() throws Exception {
+    replace(WORKFLOWS.resolve("StepWork.java"), "turn.setCause(cause);",
+        "turn.setCause(run.named ? cause + step.digest : cause);");
+    assertThat(failure("Families", 1)).contains("has a second id");
+  }
+
+  @Test
   void withoutTheRewindAnExchangeForgetsItsUnansweredItems() throws Exception {
     replace(CLIENT.resolve("request/ExchangeStream.java"), "items.rewind();", "");
     assertThat(failure("Exchanges", 1)).containsPattern("exchange/.* (gives item|as answer|has had no answer)");
