@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class InternalsDocTest {
   private static final Path ROOT = Path.of("..");
   private static final Path MAP = ROOT.resolve("docs/internals/source-map.md");
+  private static final Path CORE = ROOT.resolve("docs/internals/core.md");
   private static final Path DESIGN = ROOT.resolve("docs/internals/design.md");
   private static final Path GUARANTEES = ROOT.resolve("docs/reference/guarantees.md");
   private static final Path CONTRIBUTING = ROOT.resolve("CONTRIBUTING.md");
@@ -214,7 +215,8 @@ class InternalsDocTest {
   /** A name that the pattern does not read would never be missing. */
   @Test
   void namesAreRead() throws IOException {
-    assertThat(names(MAP)).hasSizeGreaterThan(150).contains("io.borough", "shard.WriteHandler.write", "Partition");
+    assertThat(names(MAP)).hasSizeGreaterThan(150).contains("io.borough", "Partition");
+    assertThat(names(CORE)).hasSizeGreaterThan(75).contains("shard.WriteHandler.write");
     assertThat(exists("Partition.put")).isTrue();
     assertThat(exists("io.borough.Partition.put")).isTrue();
     assertThat(exists("borough.Partition")).isTrue();
