@@ -6,5 +6,8 @@
  * {@code ShardService}, whose table of messages names the handlers. A write goes from {@code WriteHandler} to
  * {@code write.CommandBatcher}, and through the log to {@code replica.LogApplier}. A read goes from {@code ReadHandler}
  * to {@code read.ReadIndexBarrier}.
+ *
+ * <p>{@code timer}, {@code outbox}, {@code task}, {@code backup} and {@code erasure} belong to features, which
+ * {@code ShardFeatures} lists.
  */
 package io.borough.verticles.shard;

@@ -6,8 +6,8 @@
  * whatever the node's role. Other classes call through {@link io.borough.impl.client.ClusterClient}; start reading
  * there.
  *
- * <p>A put goes from {@code PartitionClient} through {@link io.borough.impl.client.write.BatchClient} and {@link
- * io.borough.impl.client.call.PartitionCalls} to {@link io.borough.impl.client.routing.RequestRouter}, which finds the
- * leader in {@link io.borough.impl.client.routing.RoutingTable}. Thread: any; futures complete on the caller's context.
+ * <p>A put goes from {@code PartitionClient} through {@link io.borough.impl.client.call.PartitionCalls} to {@link
+ * io.borough.impl.client.routing.RequestRouter}, which finds the leader in {@link
+ * io.borough.impl.client.routing.RoutingTable}. Thread: any; futures complete on the caller's context.
  */
 package io.borough.impl.client;

@@ -1,6 +1,7 @@
 /**
- * What the application's code sees of a call: its caller, and the partition that a turn reads and writes.
+ * What an actor sees of a call: the partition that a turn reads and writes. Its caller and its deadline are in
+ * {@code admission.ReceivedCall}.
  *
- * <p>Thread: the context of the actor or the handler. Start reading at {@code ReadableData} and {@code TurnData}.
+ * <p>Thread: the context of the actor. Start reading at {@code ReadableData} and {@code TurnData}.
  */
 package io.borough.verticles.actor.data;

@@ -1,6 +1,7 @@
 /**
- * Applies the entries of a shard's log to its database: commands and their conditions, sessions, and the indexes of
- * expiry and timers. Every replica must reach the same state.
+ * Applies the entries of a shard's log to its database: commands and their conditions, sessions and stored replies.
+ * Every replica must reach the same state. The appliers of features are in their own packages, and what all appliers
+ * share is in {@code storage.batch}.
  *
  * <p>Start reading at {@code EntryApplier} and {@code CommandApplier}. Assertions check each entry twice: {@code
  * EntryAudit} reads its batch back before the write, and {@code StoreMemory.checkAtRest} checks the tables after it. No

@@ -1,5 +1,6 @@
 /**
- * The API of one partition: entries, batches, transactions, blobs, timers, tasks and the outbox.
+ * The API of one partition. Its entries and timers are served here; batches and transactions are in
+ * {@code client.write}, and the other parts in {@code client.blob}, {@code client.task} and {@code client.outbox}.
  *
  * <p>Start reading at {@code PartitionClient}. Thread: any; futures complete on the caller's context.
  */
