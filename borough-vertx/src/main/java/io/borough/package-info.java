@@ -51,9 +51,8 @@
  * </dl>
  *
  * <p>The implementation is in {@code io.borough.impl} (the calling side) and, in the module borough-verticles, in
- * {@code io.borough.verticles} (what a data node runs). The page {@code docs/internals/source-map.md} of the source is
- * the map: the packages, a glossary, and the way of a write, a read and a request to the disk, with the class of each
- * step.
+ * {@code io.borough.verticles} (what a data node runs). The page {@code docs/internals/core.md} of the source follows a
+ * write, a read and a request through their classes.
  *
  * <p>An application may implement these interfaces, for example as decorators or test doubles. A method that a later
  * release adds has a default; where only a node can do the work, the default fails with {@code UNSUPPORTED}.
