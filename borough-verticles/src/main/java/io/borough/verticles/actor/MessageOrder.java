@@ -37,7 +37,7 @@ final class MessageOrder {
       return Future.succeededFuture();
     }
     Promise<DueReleased> next = Contexts.promise(shared.context());
-    ReleaseDue request = new ReleaseDue(turn.leader().shard(), turn.partition(), turn.roomForReleases(),
+    ReleaseDue request = new ReleaseDue(turn.leader().shard(), turn.partition(), turn.outbox().roomForReleases(turn),
         Math.max(LEAST_AHEAD, Math.min(MOST_AHEAD, 2 * released)));
     turn.formerWrites().compose(applied -> shared.replicas().<DueReleased>request(request, timeoutMs))
         .onComplete(next);
@@ -54,7 +54,7 @@ final class MessageOrder {
 
   /** Returns false when the turn sends at once, and cannot release all that may be due. */
   private boolean tryPrepare(TurnData turn, long nowMs) {
-    if (turn.messageDelaysMs().anyMatch(ms -> ms == 0)) {
+    if (turn.outbox().delaysMs().anyMatch(ms -> ms == 0)) {
       if (nowMs >= untilMs) {
         return false;
       }
@@ -63,15 +63,15 @@ final class MessageOrder {
         end++;
       }
       if (end > released) {
-        if (end - released > turn.roomForReleases()) {
+        if (end - released > turn.outbox().roomForReleases(turn)) {
           return false;
         }
         Probes.reached("a turn releases its delayed messages in its own command");
-        turn.release(known.next().subList(released, end));
+        turn.outbox().release(known.next().subList(released, end));
         released = end;
       }
     }
-    long ownDueInMs = turn.messageDelaysMs().filter(ms -> ms > 0).reduce(Integer.MAX_VALUE, Math::min);
+    long ownDueInMs = turn.outbox().delaysMs().filter(ms -> ms > 0).reduce(Integer.MAX_VALUE, Math::min);
     untilMs = Math.min(untilMs, nowMs + ownDueInMs);
     return true;
   }

@@ -198,7 +198,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
 
   /** Adds the result for the sender, which may fill the outbox as far as a refusal. */
   private Command withResult(Command written, TurnData turn, Payload result) {
-    long sent = turn.messageDelaysMs().count();
+    long sent = turn.outbox().delaysMs().count();
     if (sent >= OutboxChange.MAX_MESSAGES) {
       throw new HandlerException(500, Answer.UNUSABLE_RESULT,
           "a turn sends at most " + OutboxChange.MAX_MESSAGES + " messages, of which its answer is one");

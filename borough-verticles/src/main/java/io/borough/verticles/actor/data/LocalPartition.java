@@ -12,7 +12,6 @@ import java.util.function.Supplier;
  * @param calls reads the partition, and checks its writes
  * @param cluster the way to other partitions
  * @param turnWrites returns the account of the writes that open turns have collected
- * @param stamp null when the actors have no version
  */
 record LocalPartition(PartitionCalls calls, ClusterClient cluster, Callers callers,
     Supplier<ByteBudget.Account> turnWrites, SendRules rules, VersionStamp stamp) {}

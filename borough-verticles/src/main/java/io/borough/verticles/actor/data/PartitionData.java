@@ -9,6 +9,7 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.TurnBegun;
 import io.borough.verticles.actor.queue.TurnRequest;
 import io.vertx.core.Future;
+import java.util.List;
 
 /**
  * Gives each turn and read of one partition its data, with the shard's time and revision.
@@ -19,7 +20,7 @@ public final class PartitionData {
   private final HandlerHost host;
   private final SendRules rules;
   private final String name;
-  private final VersionStamp stamp; // null when the actors have no version
+  private final VersionStamp stamp;
   private final TurnCalls.Outlet outlet;
   private Future<?> pipelineWrites = Future.succeededFuture(); // the last write of the current pipeline of turns
   private LocalPartition partition; // null until a call needs it, which may refuse the name
@@ -29,7 +30,7 @@ public final class PartitionData {
   private long revision; // of the shard; every write to the partition up to it is applied
 
   public PartitionData(HandlerHost host, String name, TurnCalls.Outlet outlet, SendRules rules, int version) {
-    this.stamp = version == 0 ? null : new VersionStamp(version);
+    this.stamp = version == 0 ? VersionStamp.NONE : new VersionStamp(version);
     this.host = host;
     this.rules = rules;
     this.name = name;
@@ -77,31 +78,33 @@ public final class PartitionData {
 
   /** Takes whether the partition has its version, before an actor is activated. */
   public void setVersionStored(boolean stored) {
-    if (stamp != null) {
+    if (stamp != VersionStamp.NONE) {
       stamp.setStored(stored);
     }
   }
 
   public ReadableData ofActivation(LeaderHint leader, TurnRequest request, Overlay pending) {
-    return dated(new ReadableData(partition(), leader, null, null, request.message(), pending));
+    return dated(
+        new ReadableData(partition(), leader, null, TurnOrigin.READ, null, request.message(), List.of(pending)));
   }
 
   /** Returns the applied data. */
   public ReadableData ofRead(LeaderHint leader, TurnRequest request, Payload payload) {
-    ReadableData data = dated(
-        new ReadableData(partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
+    ReadableData data = dated(new ReadableData(partition(), leader, payload, TurnOrigin.READ, request.inbound(),
+        request.message(), List.of(Overlay.NONE)));
     data.connect(outlet, Future.succeededFuture());
     return data;
   }
 
   /** Returns the data with the pending writes of former turns. */
   public TurnData ofTurn(LeaderHint leader, TurnRequest request, Payload payload, Overlay pending) {
-    return dated(new TurnData(partition(), leader, payload, request.inbound(), request.message(), pending));
+    return dated(
+        new TurnData(partition(), leader, payload, TurnOrigin.REQUEST, request.inbound(), request.message(), pending));
   }
 
   /** Returns the data of a turn without a caller, which is to be {@link #dated} when its actor is called. */
   public TurnData ofTrigger(LeaderHint leader, Payload payload, TurnOrigin origin, Overlay pending) {
-    return new TurnData(partition(), leader, payload, origin, pending);
+    return new TurnData(partition(), leader, payload, origin, null, null, pending);
   }
 
   /** Returns the cluster's id if its work has causes, and null below feature level 12. */

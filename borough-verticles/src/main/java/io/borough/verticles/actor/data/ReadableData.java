@@ -16,7 +16,6 @@ import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.OpenOperations;
-import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
@@ -69,7 +68,9 @@ public class ReadableData extends ReceivedCall
   /** Of so many reads from the cache one completes later, because a loop of completed futures fills the stack. */
   private static final int HITS_PER_TASK = 64;
 
-  private final ClusterClient cluster;
+  final LocalPartition local;
+  volatile TurnUpdates updates; // created by a turn's first update that has to read
+  private final TurnOrigin origin;
   private final LeaderHint leader;
   private final PartitionCalls partition;
   private final Payload payload;
@@ -105,20 +106,15 @@ public class ReadableData extends ReceivedCall
    * @param payload the request, or null while an actor is activated
    * @param inbound by which the request has come; null without a caller
    * @param request names the partitions whose turns wait for this one
-   * @param before the writes of former turns that may not be applied yet; not changed
+   * @param writes those that may not be applied yet, the last ones first; not changed
    */
-  public ReadableData(LocalPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
-      HandlerRequest request, Overlay before) {
-    this(partition, leader, payload, inbound, request, List.of(before));
-  }
-
-  /** Creates data with several writes, the last ones first. */
-  public ReadableData(LocalPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  ReadableData(LocalPartition partition, LeaderHint leader, Payload payload, TurnOrigin origin, Inbound<?> inbound,
       HandlerRequest request, List<Overlay> writes) {
     super(partition.callers(), inbound, request);
     this.callStack = request == null ? List.of() : request.callStack();
     this.awaitedBy = request;
-    this.cluster = partition.cluster();
+    this.local = partition;
+    this.origin = origin;
     this.leader = leader;
     this.partition = partition.calls();
     this.payload = payload;
@@ -126,14 +122,15 @@ public class ReadableData extends ReceivedCall
   }
 
   /** Creates data with the call, the time and the revision of the model. */
-  ReadableData(ReadableData model, Payload payload, List<Overlay> writes) {
+  ReadableData(ReadableData model, Payload payload, TurnOrigin origin, List<Overlay> writes) {
     super(model);
     this.callStack = model.callStack;
     this.served = model.served;
     this.ownContext = model.ownContext == null ? null : Contexts.copy(model.ownContext);
     this.awaitedBy = model.awaitedBy;
     this.holdsPartition = model.holdsPartition;
-    this.cluster = model.cluster;
+    this.local = model.local;
+    this.origin = origin;
     this.leader = model.leader;
     this.partition = model.partition;
     this.payload = payload;
@@ -147,12 +144,12 @@ public class ReadableData extends ReceivedCall
    * never proposed. The caller ends it.
    */
   public ReadableData duplicate(Payload given) {
-    return new ReadableData(this, given, writes);
+    return new ReadableData(this, given, origin, writes);
   }
 
   /** Returns the data from which a second actor is activated for a {@link #duplicate}. The caller ends it. */
   public final ReadableData duplicateForActivation() {
-    ReadableData state = new ReadableData(this, null, List.of(writesBefore()));
+    ReadableData state = new ReadableData(this, null, TurnOrigin.READ, List.of(writesBefore()));
     state.use(new ValueCache()); // that actor reads the store, as after a fail-over
     return state;
   }
@@ -251,19 +248,19 @@ public class ReadableData extends ReceivedCall
   }
 
   /** Returns whether a read that is called now must wait for an update. */
-  boolean mustWait() {
-    return false;
+  private boolean mustWait() {
+    return updates != null && updates.mustWait();
   }
 
   /** Begins a read when the operations that were called before it have taken effect. */
-  <T> Future<T> inOrder(Supplier<Future<T>> read) {
-    return read.get();
+  final <T> Future<T> inOrder(Supplier<Future<T>> read) {
+    return hasEnded() || !mustWait() ? read.get() : updates.delayRead(read);
   }
 
   /** Returns what has caused the call. */
   @Override
-  public TurnOrigin origin() {
-    return TurnOrigin.READ;
+  public final TurnOrigin origin() {
+    return origin;
   }
 
   /** Sets the call whose trace and headers go with what the actor sends, before the actor is called. */
@@ -362,7 +359,7 @@ public class ReadableData extends ReceivedCall
 
   @Override
   public Partition otherPartition(String name) {
-    return cluster.partition(name, new TurnCalls(this, outlet));
+    return local.cluster().partition(name, new TurnCalls(this, outlet));
   }
 
   @Override
@@ -376,7 +373,8 @@ public class ReadableData extends ReceivedCall
       return Future.failedFuture(SentStreams.unsent(request, ErrorCode.WOULD_DEADLOCK.failure("partition "
           + otherPartition + " is asked by turns that wait for one another: " + String.join(" -> ", waiting))));
     }
-    return cluster.request(otherPartition, withPassedOn(request), options, waiting, new TurnCalls(this, outlet));
+    return local.cluster()
+        .request(otherPartition, withPassedOn(request), options, waiting, new TurnCalls(this, outlet));
   }
 
   @Override
@@ -506,12 +504,9 @@ public class ReadableData extends ReceivedCall
     if (hasEnded() || options == null) {
       return Future.failedFuture(refusedScan());
     }
-    return operations.watch(ScanList.of(CallerContext.promise(partition.vertx()), all -> stream(pages(all, false)),
-        new ScanOptions(options).setKeys(true).setValues(true), partition.limits()));
-  }
-
-  private EntryStream stream(TurnPages pages) {
-    return partition.stream(pages);
+    return operations.watch(ScanList.of(CallerContext.promise(partition.vertx()),
+        all -> partition.stream(pages(all, false)), new ScanOptions(options).setKeys(true).setValues(true),
+        partition.limits()));
   }
 
   @Override
@@ -520,7 +515,7 @@ public class ReadableData extends ReceivedCall
       return new FailedScan(refusedScan());
     }
     TurnPages pages = pages(options, false);
-    return new TurnScan(stream(pages), pages, operations);
+    return new TurnScan(partition.stream(pages), pages, operations);
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.borough.verticles.actor.data;
 
+import io.borough.ActorCalls.TurnWrites;
+import io.borough.OutgoingMessage;
 import io.borough.Payload;
-import io.borough.Principal;
 import io.borough.ServiceActor;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.outbox.StoredMessage;
 import io.borough.impl.client.outbox.StoredQuestion;
@@ -19,6 +21,8 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.outbox.OutboxMessages.DueMessage;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.TypedTasks.Callback;
+import io.borough.impl.spi.TypedTasks.Started;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.PartitionHash;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -26,48 +30,42 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /** The messages that one turn sends. Its methods throw the coded failures of bad input. Thread: the actor's context. */
-final class TurnOutbox {
+public final class TurnOutbox {
+  /** Stands for the outbox until a turn sends, and is never changed. */
+  static final TurnOutbox NONE = new TurnOutbox();
+
   private static final int MAX_RELEASES = 128; // the replicas copy each message
   private static final int MAX_RELEASE_BYTES = PartitionHash.MAX_NAME_BYTES + 24;
 
   private final List<Message> messages = new ArrayList<>(1);
-  private final Principal principal; // null for nobody
   private List<Command.Mutation> releases = List.of();
-
-  TurnOutbox(Principal principal) {
-    this.principal = principal;
-  }
 
   /** The messages that only their order tells apart. */
   private record Series(Cause cause, String receiver, String method) {}
 
   /** One message, encoded when it was sent. */
-  static final class Message {
+  static final class Message implements OutgoingMessage, TurnWrites, Started {
+    private final WritableData turn;
     private final String receiver;
     private final long delayMs;
     private final PayloadParts payload;
-    private final int principalBytes;
+    private final UnaryOperator<Payload> carried; // adds the headers that the message passes on
+    private final Cause named; // null for the turn's own cause
     private PayloadParts onRefusal;
-    private Cause named; // null for the turn's own cause
     private StoredQuestion question; // null unless the turn asks for an answer
 
-    private Message(String receiver, long delayMs, PayloadParts payload, Principal principal) {
-      this.receiver = receiver;
-      this.delayMs = delayMs;
-      this.payload = payload;
-      this.principalBytes = principal == null ? 0 : Buffer.buffer(principal.name()).length();
-    }
-
-    void causedBy(Cause cause) {
-      named = cause;
-    }
-
-    int bytes() {
-      return receiver.length() + payload.heldBytes() + principalBytes;
+    private Message(WritableData turn, Duration delay, String receiver, Payload payload,
+        UnaryOperator<Payload> carried, Cause named) {
+      this.turn = turn;
+      this.receiver = checked(receiver);
+      this.delayMs = delay.isZero() ? 0 : -StoredTimer.after(delay);
+      this.payload = StoredMessage.encode(payload);
+      this.carried = carried;
+      this.named = named;
     }
 
     /**
@@ -76,74 +74,88 @@ final class TurnOutbox {
      *
      * @param counts of the turn's earlier messages, by cause, receiver and method; this one is added
      */
-    private Cause causeIn(Cause turn, Map<Series, Integer> counts) {
+    private Cause causeIn(Cause ofTurn, Map<Series, Integer> counts) {
       String method = payload.headers().stream().filter(header -> header.name().equalsIgnoreCase(ServiceActor.METHOD))
           .map(PayloadHeader::value).findFirst().orElse("");
-      Cause cause = named != null ? named : turn;
+      Cause cause = named != null ? named : ofTurn;
       int place = counts.merge(new Series(cause, receiver, method), 1, Integer::sum);
       return cause.then("message", receiver, method, Integer.toString(place));
     }
 
-    /** Throws when a node of the cluster would misread one of the payloads. */
-    void requireReadable(IntSupplier featureLevel) {
-      PayloadStreams.requireReadable(payload, featureLevel);
-      if (onRefusal != null) {
-        PayloadStreams.requireReadable(onRefusal, featureLevel);
-      }
-    }
-
     /** Makes the message a question without callbacks. */
-    void ask() {
+    Started ask() {
       question = new StoredQuestion(null, 0, TaskCallbacks.NONE);
+      return this;
     }
 
-    /** Adds a callback to the question, and returns its bytes. */
-    int onAnswer(boolean ofSuccess, Callback callback) {
-      question = new StoredQuestion(null, 0, question.callbacks().with(ofSuccess, callback));
-      return callback.method().length() + callback.bound().length();
+    @Override
+    public void add(boolean ofSuccess, Callback callback) {
+      turn.use(Feature.MESSAGES, () -> {
+        turn.local.rules().checkMethod(turn.partition(), callback.method());
+        question = new StoredQuestion(null, 0, question.callbacks().with(ofSuccess, callback));
+        return turn.count(callback.method().length() + callback.bound().length());
+      });
     }
 
-    /** Sets what a refusal runs, and returns its bytes. */
-    int onRefusal(Payload undo) {
-      if (onRefusal != null) {
-        throw ErrorCode.INVALID_ARGUMENT.failure("the message to " + receiver + " has its onRefusal already");
-      }
-      onRefusal = StoredMessage.encode(undo);
-      return onRefusal.heldBytes();
+    @Override
+    public void onRefusal(Payload undo) {
+      turn.use(Feature.MESSAGES, () -> {
+        Payload stored = undo == null ? null : carried.apply(undo);
+        if (onRefusal != null) {
+          throw ErrorCode.INVALID_ARGUMENT.failure("the message to " + receiver + " has its onRefusal already");
+        }
+        onRefusal = StoredMessage.encode(stored);
+        PayloadStreams.requireReadable(onRefusal, turn.calls()::featureLevel);
+        turn.local.rules().checkMethod(turn.partition(), undo);
+        return turn.count(onRefusal.heldBytes());
+      });
+    }
+
+    @Override
+    public void refuse(BoroughException why) {
+      turn.refuse(why);
     }
   }
 
-  Message add(Duration delay, String receiver, Payload payload) {
+  /** Checks a message, and counts it among the turn's writes. */
+  Message add(WritableData turn, Duration delay, String receiver, Payload payload, UnaryOperator<Payload> carried,
+      Cause named) {
+    Payload stored = payload == null ? null : carried.apply(payload);
     if (messages.size() >= OutboxChange.MAX_MESSAGES) {
       throw ErrorCode.BATCH_TOO_LARGE.failure("a turn sends at most " + OutboxChange.MAX_MESSAGES + " messages");
     } else if (delay == null || delay.isNegative()) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the message's delay is " + delay + ", and not 0 or more");
     }
-    Message message = new Message(checked(receiver), delay.isZero() ? 0 : -StoredTimer.after(delay),
-        StoredMessage.encode(payload), principal);
+    Message message = new Message(turn, delay, receiver, stored, carried, named);
     messages.add(message);
+    PayloadStreams.requireReadable(message.payload, turn.calls()::featureLevel);
+    turn.local.rules().checkMethod(receiver, payload);
+    int principalBytes = turn.principal() == null ? 0 : Buffer.buffer(turn.principal().name()).length();
+    turn.count(message.receiver.length() + message.payload.heldBytes() + principalBytes);
     return message;
   }
 
   /** Returns the delays of the messages, in milliseconds. */
-  LongStream delaysMs() {
+  public LongStream delaysMs() {
     return messages.stream().mapToLong(each -> each.delayMs);
   }
 
-  /** Returns how many releases fit into some bytes, and leave a number to each message and to an answer. */
-  int roomForReleases(long freeBytes) {
+  /** Returns how many releases fit into the turn's command, and leave a number to each message and to an answer. */
+  public int roomForReleases(TurnData turn) {
+    long freeBytes = turn.calls().limits().maxBatchBytes() / 2 - turn.batch.bytes();
     int numbers = OutboxChange.MAX_MESSAGES - messages.size() - 1;
     int most = Probes.limit("the delayed messages that a turn releases", MAX_RELEASES, 0);
     return (int) Math.max(0, Math.min(Math.min(most, numbers), freeBytes / MAX_RELEASE_BYTES));
   }
 
-  void release(List<DueMessage> due) {
+  /** Has the turn's command put due delayed messages into their queues, before its own messages. */
+  public void release(List<DueMessage> due) {
     releases = due.stream()
         .<Command.Mutation>map(each -> new OutboxChange.Release(each.queue().receiver(), each.number(), each.dueMs()))
         .toList();
   }
 
-  private static String checked(String receiver) {
+  static String checked(String receiver) {
     try {
       return SizeLimits.name(receiver);
     } catch (IllegalArgumentException e) {
@@ -161,7 +173,7 @@ final class TurnOutbox {
   Command addTo(Command command, long capacity, long salt, Cause turn) {
     Map<Series, Integer> counts = new HashMap<>();
     List<Command.Mutation> sends = messages.stream().<Command.Mutation>map(each -> new OutboxChange.Send(each.receiver,
-        new StoredMessage(each.payload, each.onRefusal, null, salt, principal,
+        new StoredMessage(each.payload, each.onRefusal, null, salt, each.turn.principal(),
             turn == null ? null : each.causeIn(turn, counts), each.question).toBuffer(), each.delayMs)).toList();
     Command fitting = command.with(new OutboxCondition.HoldsAtMost(capacity - sends.size()).toCondition());
     return (releases.isEmpty() ? fitting : fitting.withLast(releases)).withLast(sends);

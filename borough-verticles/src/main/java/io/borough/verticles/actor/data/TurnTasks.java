@@ -16,6 +16,9 @@ import java.util.function.Supplier;
 
 /** The tasks that one turn starts and cancels. Its methods throw the coded failures of bad input. One thread. */
 final class TurnTasks {
+  /** Stands for the tasks until a turn changes one, and is never changed. */
+  static final TurnTasks NONE = new TurnTasks(null);
+
   private final Map<String, TaskChange> changes = new LinkedHashMap<>(); // the last one of each key
   private final Map<String, Cause> named = new HashMap<>(); // the causes that the actor has named, by key
   private final Map<String, String> keysInIds = new HashMap<>(); // what takes the place of a key in its task's id

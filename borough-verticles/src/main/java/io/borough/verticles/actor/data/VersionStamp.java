@@ -14,6 +14,9 @@ import java.util.List;
  * the runner's context.
  */
 final class VersionStamp {
+  /** Of the actors that have no version; never changed. */
+  static final VersionStamp NONE = new VersionStamp(0);
+
   private final int version;
   private boolean stored;
 
