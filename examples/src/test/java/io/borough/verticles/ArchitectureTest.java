@@ -206,11 +206,25 @@ class ArchitectureTest {
         "Network", // the thread that accepts the test kit's connections
         "BusInternals", // the interceptors of the event bus
         "BoundedBuffer", // the ranges of a buffer
-        "RemoteRequest", // the clustered event bus
         "MessageInternals", "StickySelector", // the order, the timeouts and the codecs of the application's messages
         "ApplicationRegistry", "EscapingLog"); // metrics and the log
     noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().dependOnClassesThat().resideInAnyPackage("io.vertx..internal..", "io.vertx..impl..").check(classes);
+  }
+
+  /** A private member of Vert.x is reached only by the enum of its jar, which says why and what is lost without it. */
+  @Test
+  void onlyTheListedClassesReachPrivateMembersByName() {
+    String allowed = String.join("|", "VertxMember", "Deployed\\$Member", // of Vert.x
+        "RatisPatches", "RatisTimers", "LogWriters", "LogBackend", // of Ratis and of the log's backend
+        "PartCopies", "RecordCodec", "ServiceProxies"); // of the records and interfaces that they are given
+    noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
+        .should().accessTargetWhere(describe("a member is found by its name", access ->
+            access.getName().matches("getDeclared(Field|Method)|privateLookupIn"))).check(classes);
+    noClasses().that(describe("use the internals of Vert.x", (JavaClass each) -> each.getDirectDependenciesFromSelf()
+            .stream().anyMatch(used -> used.getTargetClass().getName().matches("io\\.vertx.*\\.(internal|impl)\\..*"))))
+        .should().accessTargetWhere(describe("a member is opened", access ->
+            access.getName().matches("(set|trySet)Accessible"))).check(classes);
   }
 
   /** A class that held it could reach every part of the node, and its constructor would not say which it uses. */

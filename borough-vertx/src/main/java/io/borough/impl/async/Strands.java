@@ -1,6 +1,6 @@
 package io.borough.impl.async;
 
-import io.borough.impl.warning.PrivateFields;
+import io.borough.impl.warning.VertxMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
@@ -10,12 +10,9 @@ import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.impl.WorkerExecutor;
 import io.vertx.core.impl.WorkerTaskQueue;
 import io.vertx.core.internal.ContextInternal;
-import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Contexts of one verticle on virtual threads that are strands of a {@link SharedThread}: a task that blocks holds up
@@ -25,10 +22,6 @@ import java.util.stream.Stream;
  * takes a context that is no strand, which then stands for all strands. Thread: any.
  */
 public final class Strands {
-  private static final List<SharedField> SHARED_FIELDS = List.of(
-      SharedField.of("data", "actors on virtual threads do not share what Context.put stores"),
-      SharedField.of("executeBlockingTasks", "the ordered executeBlocking calls of actors on virtual threads overlap"));
-
   private final ContextInternal verticle;
   private final SharedThread thread;
   private final Context main;
@@ -113,36 +106,9 @@ public final class Strands {
     ContextImpl context = ((VertxImpl) verticle.owner()).createContext(ThreadingModel.VIRTUAL_THREAD,
         (EventLoopExecutor) verticle.eventLoop(), new StrandExecutor(strand), verticle.workerPool(),
         verticle.closeFuture(), verticle.deploymentID(), verticle.classLoader());
-    SHARED_FIELDS.forEach(field -> field.copy(verticle, context));
+    VertxMember.CONTEXT_DATA.trySet(context, VertxMember.CONTEXT_DATA.read(verticle));
+    VertxMember.BLOCKING_TASKS.trySet(context, VertxMember.BLOCKING_TASKS.read(verticle));
     return context;
-  }
-
-  /**
-   * A field that Vert.x has no way to share between contexts.
-   *
-   * @param field null when it is closed or missing
-   * @param loss what is true without it
-   */
-  private record SharedField(String name, Field field, String loss) {
-    static SharedField of(String name, String loss) {
-      return new SharedField(name, Stream.of(ContextImpl.class.getDeclaredFields())
-          .filter(each -> each.getName().equals(name) && each.trySetAccessible()).findAny().orElse(null), loss);
-    }
-
-    void copy(Context from, Context to) {
-      if (field == null || !trySet(from, to)) {
-        PrivateFields.warn(Strands.class, ContextImpl.class, name, loss);
-      }
-    }
-
-    private boolean trySet(Context from, Context to) {
-      try {
-        field.set(to, field.get(from));
-        return true;
-      } catch (IllegalAccessException e) { // the JVM lets no final field be set
-        return false;
-      }
-    }
   }
 
   /** Extends Vert.x's class, because {@code Future.await} casts the executor of its context to that. */

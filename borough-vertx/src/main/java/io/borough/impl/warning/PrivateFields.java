@@ -3,7 +3,6 @@ package io.borough.impl.warning;
 import io.borough.impl.text.EscapingLog;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * Warns once of each field that Borough does without, and names the remedy. The callers open the fields themselves,
@@ -29,12 +28,13 @@ public final class PrivateFields {
     ClassLoader loader = owner.getClassLoader();
     if (loader != null && loader != ClassLoader.getPlatformClassLoader() && WARNED.get(owner).add(field)) {
       LOG.warn("Borough cannot use the field " + owner.getName() + "." + field + ", so " + consequence + ". "
-          + remedy(caller.getModule(), owner, field));
+          + remedy(caller.getModule(), owner));
     }
   }
 
-  static String remedy(Module caller, Class<?> owner, String field) {
-    if (Stream.of(owner.getDeclaredFields()).noneMatch(each -> each.getName().equals(field))) {
+  /** Returns the remedy for a member of a class, which is null when the member is missing. */
+  static String remedy(Module caller, Class<?> owner) {
+    if (owner == null) {
       return "This version of the library lacks it: use the version that Borough depends on";
     }
     return "Start Java with " + (owner.getModule().isOpen(owner.getPackageName(), caller) ? flagToSetFinal(caller)

@@ -12,8 +12,8 @@ class PrivateFieldsTest {
 
   @Test
   void aMissingAClosedAndAFinalFieldHaveTheirOwnRemedies() {
-    assertThat(PrivateFields.remedy(own, getClass(), "gone")).contains("This version of the library lacks it");
-    assertThat(PrivateFields.remedy(own, Duration.class, "seconds")).endsWith("=java.base/java.time=ALL-UNNAMED");
-    assertThat(PrivateFields.remedy(own, getClass(), "own")).endsWith("--enable-final-field-mutation=ALL-UNNAMED");
+    assertThat(PrivateFields.remedy(own, null)).contains("This version of the library lacks it");
+    assertThat(PrivateFields.remedy(own, Duration.class)).endsWith("=java.base/java.time=ALL-UNNAMED");
+    assertThat(PrivateFields.remedy(own, getClass())).endsWith("--enable-final-field-mutation=ALL-UNNAMED");
   }
 }

@@ -14,15 +14,14 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
 /**
  * A deployment of Vert.x, with what is needed to end it against the will of its code.
  *
- * <p>Vert.x's public API shows neither the children of a verticle nor what it holds. Even its internal interfaces hide
- * the verticles that are starting, and can close a verticle's resources only once, so three private fields are read.
- * Without them it warns, finds only children that run, and closes resources once. Thread: any.
+ * <p>Vert.x's public API shows neither the children of a verticle nor what it holds. Thread: any.
  */
 public record Deployed(DeploymentManager manager, DeploymentContext deployment) {
   /** Returns the deployment of a verticle's context. */
@@ -35,7 +34,7 @@ public record Deployed(DeploymentManager manager, DeploymentContext deployment) 
   public static List<Deployed> all(Vertx vertx) {
     DeploymentManager manager = ((VertxInternal) vertx).deploymentManager();
     List<DeploymentContext> all = new ArrayList<>();
-    if (read(manager, "deploying", null) instanceof Map<?, ?> deploying) {
+    if (Member.DEPLOYING.read(manager, null) instanceof Map<?, ?> deploying) {
       synchronized (deploying) {
         deploying.values().forEach(each -> all.add((DeploymentContext) each));
       }
@@ -46,7 +45,7 @@ public record Deployed(DeploymentManager manager, DeploymentContext deployment) 
 
   /** Returns whether another deployment is a child of this one, which then neither undeploys nor awaits it. */
   public boolean takeChild(Deployed other) {
-    return deployment.removeChild(other.deployment) || read(other.deployment, "parent", null) == deployment;
+    return deployment.removeChild(other.deployment) || Member.PARENT.read(other.deployment, null) == deployment;
   }
 
   /** Returns whether all instances have started, and not all of them have stopped. */
@@ -86,7 +85,7 @@ public record Deployed(DeploymentManager manager, DeploymentContext deployment) 
     CloseFuture closing = new CloseFuture();
     List<?> hooks;
     synchronized (held) {
-      Object children = read(held, "children", held);
+      Object children = Member.CHILDREN.read(held, held);
       if (children == held) {
         return false;
       }
@@ -97,16 +96,24 @@ public record Deployed(DeploymentManager manager, DeploymentContext deployment) 
     return true;
   }
 
-  /** Returns the value of a private field, or {@code unreadable}. */
-  private static Object read(Object owner, String name, Object unreadable) {
-    try {
-      Field field = owner.getClass().getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(owner);
-    } catch (ReflectiveOperationException | InaccessibleObjectException e) {
-      FieldWarnings.warn(owner.getClass(), name,
-          "a singleton that must stop may keep verticles that are starting, and resources that it opens late");
-      return unreadable;
+  /** The fields of Vert.x that this jar reads by name, because even its internal interfaces hide them. */
+  enum Member {
+    DEPLOYING, // of the manager: the verticles that are starting. Without it only children that run are found
+    PARENT, // of a deployment: a verticle that is starting is no child yet, and without it is not stopped
+    CHILDREN; // of a CloseFuture: its hooks. Without it resources are closed only once, and later ones stay open
+
+    /** Returns the field's value; or warns, and returns {@code unreadable}. */
+    Object read(Object owner, Object unreadable) {
+      String name = name().toLowerCase(Locale.ROOT);
+      try {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+      } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+        FieldWarnings.warn(owner.getClass(), name,
+            "a singleton that must stop may keep verticles that are starting, and resources that it opens late");
+        return unreadable;
+      }
     }
   }
 }

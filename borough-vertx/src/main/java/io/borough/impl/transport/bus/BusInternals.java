@@ -1,50 +1,25 @@
 package io.borough.impl.transport.bus;
 
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.warning.VertxMember;
 import io.vertx.core.Handler;
 import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.EventBus;
-import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.impl.EventBusImpl;
-import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodHandles.Lookup;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * The fields of Vert.x that hold the interceptors of one direction. The public API can neither list the interceptors,
- * nor add one before the others, nor pass a message on when one has thrown.
- *
- * <p>Thread: any.
- */
+/** The fields of Vert.x that hold the interceptors of one direction. Thread: any. */
 record BusInternals(VarHandle ofBus, VarHandle chain, VarHandle position) {
-  private static final String PACKAGE = "io.vertx.core.eventbus.impl";
-
   /** Each is null on a Vert.x whose fields are closed or missing. */
-  static final BusInternals INBOUND = find("inboundInterceptors");
-  static final BusInternals OUTBOUND = find("outboundInterceptors");
+  static final BusInternals INBOUND = find(VertxMember.INBOUND_INTERCEPTORS);
+  static final BusInternals OUTBOUND = find(VertxMember.OUTBOUND_INTERCEPTORS);
 
-  static BusInternals find(String field) {
-    try {
-      Lookup bus = MethodHandles.privateLookupIn(EventBusImpl.class, MethodHandles.lookup());
-      Class<?> type = Class.forName(PACKAGE + ".DeliveryContextImpl");
-      Lookup delivery = MethodHandles.privateLookupIn(type, MethodHandles.lookup());
-      return new BusInternals(bus.findVarHandle(EventBusImpl.class, field, Handler[].class),
-          delivery.findVarHandle(type, "interceptors", Handler[].class),
-          delivery.findVarHandle(type, "interceptorIdx", int.class));
-    } catch (ReflectiveOperationException | LinkageError e) {
-      new EscapingLog(BusInternals.class).warn("With this Vert.x, any event-bus interceptor that throws cuts a node off"
-          + " from the others. Use the version that Borough depends on, and on the module path open " + PACKAGE + ": "
-          + e);
-      return null;
-    }
-  }
-
-  static boolean isFromAnotherProcess(Message<?> message) {
-    return message instanceof ClusteredMessage<?, ?> clustered && clustered.isFromWire();
+  private static BusInternals find(VertxMember interceptors) {
+    BusInternals found = new BusInternals(interceptors.handle(Handler[].class),
+        VertxMember.DELIVERY_CHAIN.handle(Handler[].class), VertxMember.DELIVERY_POSITION.handle(int.class));
+    return found.ofBus == null || found.chain == null || found.position == null ? null : found;
   }
 
   List<Handler<DeliveryContext<Object>>> interceptorsOf(EventBus bus) {

@@ -176,7 +176,7 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
     Consumed own = consumed.get(delivery.message().address());
     if (own == null) {
       delivery.next();
-    } else if (BusInternals.isFromAnotherProcess(delivery.message())) {
+    } else if (MessageInternals.isRemote(delivery.message())) {
       inbound.pass(delivery, Route.FROM_OTHERS);
     } else if (own.arrival != null) {
       own.arrival.handle(() -> inbound.pass(delivery, Route.WAKE_UP));

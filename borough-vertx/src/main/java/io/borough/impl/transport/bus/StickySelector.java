@@ -1,11 +1,10 @@
 package io.borough.impl.transport.bus;
 
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.warning.VertxMember;
 import io.vertx.core.Completable;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.impl.clustered.NodeSelector;
 import io.vertx.core.spi.cluster.ClusteredNode;
-import java.lang.reflect.Field;
 import java.util.function.Predicate;
 
 /**
@@ -16,9 +15,6 @@ import java.util.function.Predicate;
  * how every other send reports its exceptions. Thread: any.
  */
 final class StickySelector implements NodeSelector {
-  private static final String LOST = "sends to a clustered address are not ordered, and each node takes a publish";
-  private static final Field SELECTOR = MessageInternals.field("clustered.ClusteredEventBus", "nodeSelector", LOST);
-
   private final NodeSelector inTurns;
   private final String ownId;
   private final Predicate<String> isSticky;
@@ -31,17 +27,11 @@ final class StickySelector implements NodeSelector {
 
   /** Wraps the selector of a bus. Returns null when that is not possible. */
   static StickySelector install(EventBus bus, String ownId, Predicate<String> isSticky) {
-    if (!(MessageInternals.read(SELECTOR, bus) instanceof NodeSelector inTurns)) {
+    if (!(VertxMember.NODE_SELECTOR.read(bus) instanceof NodeSelector inTurns)) {
       return null;
     }
-    try {
-      StickySelector sticky = new StickySelector(inTurns, ownId, isSticky);
-      SELECTOR.set(bus, sticky);
-      return sticky;
-    } catch (IllegalAccessException e) {
-      new EscapingLog(StickySelector.class).warn("With this Java, " + LOST + ": " + e);
-      return null;
-    }
+    StickySelector sticky = new StickySelector(inTurns, ownId, isSticky);
+    return VertxMember.NODE_SELECTOR.trySet(bus, sticky) ? sticky : null;
   }
 
   /** Finds the Vert.x that takes a sender's messages, or null for none. Every Vert.x finds the same one. */

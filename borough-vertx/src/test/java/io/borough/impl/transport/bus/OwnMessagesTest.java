@@ -132,7 +132,7 @@ class OwnMessagesTest {
 
   @Test
   void messagesArriveOnAVertxWhoseFieldsAreMissing() {
-    OwnMessages own = new OwnMessages(here, BusInternals.find("missing"), BusInternals.find("missing"), 1);
+    OwnMessages own = new OwnMessages(here, null, null, 1);
     consume(own);
     own.send(address, frame());
     Awaitility.await().atMost(Futures.PATIENCE).until(() -> !received.isEmpty());
