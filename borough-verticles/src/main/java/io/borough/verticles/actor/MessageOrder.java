@@ -37,7 +37,7 @@ final class MessageOrder {
       return Future.succeededFuture();
     }
     Promise<DueReleased> next = Contexts.promise(shared.context());
-    ReleaseDue request = new ReleaseDue(turn.leader().shard(), turn.partition(), turn.outbox().roomForReleases(turn),
+    ReleaseDue request = new ReleaseDue(turn.leader().shard(), turn.partition(), turn.outbox().roomForReleases(),
         Math.max(LEAST_AHEAD, Math.min(MOST_AHEAD, 2 * released)));
     turn.formerWrites().compose(applied -> shared.replicas().<DueReleased>request(request, timeoutMs))
         .onComplete(next);
@@ -63,7 +63,7 @@ final class MessageOrder {
         end++;
       }
       if (end > released) {
-        if (end - released > turn.outbox().roomForReleases(turn)) {
+        if (end - released > turn.outbox().roomForReleases()) {
           return false;
         }
         Probes.reached("a turn releases its delayed messages in its own command");

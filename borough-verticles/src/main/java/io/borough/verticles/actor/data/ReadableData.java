@@ -69,7 +69,6 @@ public class ReadableData extends ReceivedCall
   private static final int HITS_PER_TASK = 64;
 
   final LocalPartition local;
-  volatile TurnUpdates updates; // created by a turn's first update that has to read
   private final TurnOrigin origin;
   private final LeaderHint leader;
   private final PartitionCalls partition;
@@ -248,13 +247,13 @@ public class ReadableData extends ReceivedCall
   }
 
   /** Returns whether a read that is called now must wait for an update. */
-  private boolean mustWait() {
-    return updates != null && updates.mustWait();
+  boolean mustWait() {
+    return false;
   }
 
   /** Begins a read when the operations that were called before it have taken effect. */
-  final <T> Future<T> inOrder(Supplier<Future<T>> read) {
-    return hasEnded() || !mustWait() ? read.get() : updates.delayRead(read);
+  <T> Future<T> inOrder(Supplier<Future<T>> read) {
+    return read.get();
   }
 
   /** Returns what has caused the call. */

@@ -141,7 +141,8 @@ public final class TurnOutbox {
   }
 
   /** Returns how many releases fit into the turn's command, and leave a number to each message and to an answer. */
-  public int roomForReleases(TurnData turn) {
+  public int roomForReleases() {
+    WritableData turn = messages.get(0).turn; // only a turn that sends releases messages
     long freeBytes = turn.calls().limits().maxBatchBytes() / 2 - turn.batch.bytes();
     int numbers = OutboxChange.MAX_MESSAGES - messages.size() - 1;
     int most = Probes.limit("the delayed messages that a turn releases", MAX_RELEASES, 0);

@@ -20,15 +20,19 @@ import io.borough.impl.command.Command;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.KeyUpdates;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -49,6 +53,7 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
   private final ByteBudget.Account account;
   private final long formerBytes; // the writes of former turns, which stay in memory while this turn is open
   private long reservedBytes;
+  private volatile Updates updates; // created by the first update that has to read
   private BoroughException refusedUse; // the first rule of messages or tasks that the actor has broken, or null
 
   WritableData(LocalPartition partition, LeaderHint leader, Payload payload, TurnOrigin origin, Inbound<?> inbound,
@@ -160,12 +165,22 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
     if (cache().isDeclared(ownKey)) {
       result = Future.succeededFuture(copy(cache().declared(ownKey))).map(change);
     } else {
-      updates = updates == null ? new TurnUpdates(this) : updates;
+      updates = updates == null ? new Updates() : updates;
       result = updates.update(ownKey, change, caller);
     }
     // No handler runs within the queue. A failure is always late, which shows whether the actor waits for it.
     return operations().watch(
         result.succeeded() ? Contexts.succeeded(caller, result.result()) : CallerContext.later(caller, result));
+  }
+
+  @Override
+  boolean mustWait() {
+    return updates != null && updates.mustWait();
+  }
+
+  @Override
+  <T> Future<T> inOrder(Supplier<Future<T>> read) {
+    return hasEnded() || !mustWait() ? read.get() : updates.delayRead(read);
   }
 
   /**
@@ -194,7 +209,7 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
   }
 
   /** Adds a write to the batch and reserves its memory. Returns false when the batch is refused. */
-  final boolean collect(Consumer<BatchClient> write) {
+  private boolean collect(Consumer<BatchClient> write) {
     write.accept(batch);
     if (batch.refusal() == null && !reserve(formerBytes + Math.max(batch.bytes(), delayedBytes()))) {
       batch.refuse(ByteBudget.exhausted());
@@ -303,6 +318,91 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
   @Override
   public <K, V> TypedTurn<K, V> as(Codec<K> keys, Codec<V> values) {
     return new Typed<>(this, keys, values);
+  }
+
+  /** A turn's updates that have to read, and the reads and writes that wait behind them. */
+  private final class Updates {
+    private static final int MAX_WAITING_OPERATIONS = 1_000_000;
+
+    private final OperationQueue queue = new OperationQueue();
+    private final BatchClient delayed = new BatchClient(calls()); // checks and counts the writes that have had to wait
+    private final Set<Runnable> waitingWrites = new LinkedHashSet<>(); // guarded by the turn's lock
+
+    boolean mustWait() {
+      return !queue.current().isFree();
+    }
+
+    /** Returns the size of the writes that have had to wait. */
+    long delayedBytes() {
+      return delayed.bytes();
+    }
+
+    /** Calls a function with the value that the operations before it leave. */
+    <T> Future<T> update(Buffer key, Function<Buffer, T> change, Context caller) {
+      checkWaiting();
+      Future<Buffer> ahead = read(key); // at once, so that the reads of several updates overlap
+      Promise<T> result = Promise.promise();
+      queue.current().addUpdate(inner -> {
+        Future<Buffer> former = key != null && own.decides(key) ? Future.succeededFuture(own.get(key)) : ahead;
+        former.onComplete(found -> CallerContext.run(caller, () -> {
+          Future<Buffer> value = hasEnded() ? Future.failedFuture(isOver())
+              : found.failed() ? Future.failedFuture(found.cause()) : Future.succeededFuture(found.result());
+          result.handle(value.map(bytes -> inner.call(caller, () -> change.apply(bytes))));
+          inner.close();
+        }));
+      });
+      return result.future();
+    }
+
+    <T> Future<T> delayRead(Supplier<Future<T>> read) {
+      checkWaiting();
+      Promise<Void> reached = Promise.promise();
+      Future<T> result =
+          CallerContext.later(CallerContext.of(calls().vertx()), reached.future().compose(now -> read.get()));
+      queue.current().add(reached::complete);
+      return result;
+    }
+
+    private void checkWaiting() {
+      if (queue.size() >= MAX_WAITING_OPERATIONS) {
+        check(writes -> writes.refuse(ErrorCode.BATCH_TOO_LARGE.failure(
+            "at most " + MAX_WAITING_OPERATIONS + " operations of a turn wait for an update")));
+      }
+    }
+
+    /** Checks a write and queues it, or returns false when it need not wait. The caller has the turn's lock. */
+    boolean tryDelayWrite(boolean ofValues, Consumer<BatchClient> mutation, Runnable show) {
+      OperationQueue place = ofValues ? queue.last() : queue.current();
+      if (place.isFree()) {
+        return false;
+      }
+      check(writes -> {
+        mutation.accept(delayed);
+        writes.refuse(delayed.refusal());
+      });
+      Probes.reached("a write of a turn waits for an update");
+      Runnable waiting = () -> {
+        if (collect(mutation)) { // a refusal fails the turn at its end
+          show.run();
+        }
+      };
+      waitingWrites.add(waiting);
+      place.add(() -> takeEffect(waiting));
+      return true;
+    }
+
+    /** An update that another thread has begun too late will fail, but the writes behind it were accepted. */
+    void flushWrites() {
+      List.copyOf(waitingWrites).forEach(this::takeEffect);
+    }
+
+    private void takeEffect(Runnable waiting) {
+      synchronized (WritableData.this) {
+        if (waitingWrites.remove(waiting)) {
+          waiting.run();
+        }
+      }
+    }
   }
 
   /** A turn with typed keys and values. */
