@@ -342,7 +342,8 @@ class ArchitectureTest {
   void thePlannerIsPure() {
     classes().that().resideInAPackage("io.borough.verticles.planner..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough.verticles.planner..",
-            "io.borough.impl.topology..", "io.borough.info..", "java.lang..", "java.util..")
+            "io.borough.impl.topology..", "io.borough.impl.invariant", "io.borough.info..", "java.lang..",
+            "java.util..")
         .check(classes);
   }
 
@@ -437,7 +438,7 @@ class ArchitectureTest {
     classes().that().resideInAPackage("io.borough.workflows..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
             "io.borough.codec", "io.borough.info", "io.borough.workflows..", "java..", "io.vertx..",
-            "com.fasterxml.jackson..")
+            "com.fasterxml.jackson..", "io.borough.impl.invariant") // only assertions call the last one
         .check(classes);
   }
 

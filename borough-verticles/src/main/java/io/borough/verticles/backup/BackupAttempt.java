@@ -1,5 +1,7 @@
 package io.borough.verticles.backup;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.backup.BackupMessages.BackupFile;
@@ -77,6 +79,10 @@ final class BackupAttempt {
     }
     long added = files.stream().filter(file -> known.add(file.object())).mapToLong(BackupFile::bytes).sum();
     Ring ring = cut.ring();
+    assert shards.stream().allMatch(shard -> cut.checkHeldAt(shard.shard(), shard.applied().index()))
+        && shards.size() == ring.shards().size() - 1 && uploads.id().number() == ring.backups().begun()
+        && shards.stream().mapToInt(shard -> shard.files().size()).sum() == files.size()
+        || broken("backup " + uploads.id() + " does not fit its files or " + ring);
     return new Manifest(ring.clusterName(), ring.clusterId(), uploads.id().number(), timeMs, ring.featureLevel(),
         ring.epoch(), ring.redundancy(), added, shards);
   }

@@ -1,5 +1,7 @@
 package io.borough.verticles.backup;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -99,6 +101,7 @@ final class BackupCoordinator {
    * still takes a number, so that the ring can note the failure.
    */
   private Future<Void> attempt(Ring known) {
+    assert stage == Stage.NO_ATTEMPT && uploads == null || broken("an attempt begins during another one");
     stage = Stage.BEFORE_CUT;
     return host.ask(() -> target.survey(BackupId.of(known.clusterId(), 1))).transform(survey -> {
       long number = 1 + Math.max(known.lastAttempt(), survey.failed() ? 0 : survey.result().highestNumber());
@@ -117,6 +120,7 @@ final class BackupCoordinator {
           + BackupSchedule.maxAttempts() + " times, because the leader of the system shard has changed"));
     }
     BackupId id = BackupId.of(ring.clusterId(), ring.backups().begun());
+    assert id.number() > found.highestNumber() || broken("the target has used the number of backup " + id);
     uploads = new NodeUploads(host, id, false, failures);
     return cleanUp(worker.run(() -> target.cleanBefore(id, found, setup.options().getKeep())))
         .compose(cleaned -> leadership.unlessEnded(() -> cutAndUpload(ring, found.newest(), setup.clock().wallMs())))
@@ -127,6 +131,7 @@ final class BackupCoordinator {
   }
 
   private Future<Manifest> cutAndUpload(Ring ring, Manifest former, long timeMs) {
+    assert isBeforeCut() && !ring.split().isOpen() || broken("a cut begins " + stage + ", or during a split");
     ClusterCut cut = new ClusterCut(host.router(), host.messenger().ticker(), ring);
     return new BackupAttempt(host.router().routes(), cut, uploads).run(former, timeMs, () -> {
       stage = Stage.AFTER_CUT;

@@ -1,5 +1,7 @@
 package io.borough.verticles.backup;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.backup.BackupMessages.BackupFile;
@@ -110,6 +112,8 @@ final class CheckpointUpload {
         verifier.accept(path);
         upload(path, file);
       }
+      assert file.object().endsWith("/" + hash) && doneBytes == files.stream().mapToLong(BackupFile::bytes).sum()
+          || broken(file.object() + " is not named by its hash, or " + doneBytes + " bytes are counted wrongly");
       files.add(file);
       sentBytes = 0;
       doneBytes += size;

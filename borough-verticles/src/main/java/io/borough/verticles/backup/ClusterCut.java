@@ -1,5 +1,8 @@
 package io.borough.verticles.backup;
 
+import static io.borough.impl.invariant.Invariants.MAX_ITEMS;
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
@@ -95,6 +98,13 @@ final class ClusterCut {
     return step.position();
   }
 
+  /** Checks that a backup has a shard as it was between the cut and the release. */
+  boolean checkHeldAt(ShardId shard, long index) {
+    return steps.get(shard) >= 2 && cuts.get(shard).index() <= index && index < latest.get(shard).index()
+        || broken("entry " + index + " of shard " + shard + " is not between its cut " + cuts.get(shard).index()
+            + " and step " + steps.get(shard) + " of its hold at " + latest.get(shard).index());
+  }
+
   Future<?> make(Checkpoints maker) {
     return forEachShard(shard -> hold(shard, MessageHold.MAX_MS))
         .compose(held -> forEachShard(shard ->
@@ -114,6 +124,8 @@ final class ClusterCut {
       return forEachShard(shard -> hold(shard, MessageHold.MAX_MS))
           .compose(renewed -> checkpoints(rest, maker, nextRenewal()));
     }
+    assert rest.stream().allMatch(shard -> cuts.containsKey(shard.shard()) && steps.get(shard.shard()) > 0)
+        || broken("a checkpoint begins before the cut");
     int count = Math.min(Probes.limit("the checkpoints at once", CHECKPOINTS_AT_ONCE, 1), rest.size());
     return Future.join(rest.stream().limit(count)
             .map(shard -> maker.make(shard, cuts.get(shard.shard()).index())).toList())
@@ -131,6 +143,9 @@ final class ClusterCut {
   /** Logs the next step of a shard's hold. */
   private Future<MessagesHeld> hold(RingShard shard, int forMs) {
     MessageHold hold = new MessageHold(ring.epoch(), steps.getOrDefault(shard.shard(), -1) + 1, forMs);
+    assert forMs == 0 || shards().stream().limit(MAX_ITEMS)
+        .allMatch(other -> steps.getOrDefault(other.shard(), -1) >= hold.step() - 1)
+        || broken("step " + hold.step() + " of a hold begins before all shards have logged the one before it");
     return router.<MessagesHeld>callAt(shard.arcStart(), (at, busId) -> new HoldMessages(at, hold), RetryPolicy.WRITE,
         HOLD_MS).map(held -> {
           if (held.reply().index() < 0) {

@@ -1,5 +1,7 @@
 package io.borough.verticles.backup;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.routing.RoutingTable;
@@ -34,6 +36,7 @@ final class MomentAttempt {
   private final NodeUploads uploads;
   private final boolean ofBackup;
   private final Map<ShardId, NodeId> sources = new HashMap<>();
+  private boolean continuesRing; // whether the previous log backup is the one whose log positions the ring has
 
   MomentAttempt(RoutingTable routes, ClusterCut cut, NodeUploads uploads) {
     this.routes = routes;
@@ -55,6 +58,7 @@ final class MomentAttempt {
    * @return the manifest, which is not written yet; fails with {@code COMPACTED} when no replica has the entries
    */
   Future<Moment> after(Moment previous, boolean ofAllShards, boolean awaitsReplicas) {
+    continuesRing = previous.number() == cut.ring().moments().complete().number();
     Map<UUID, Moment.Cut> before = previous.cuts().stream().collect(Collectors.toMap(Moment.Cut::groupId, at -> at));
     List<Moment.Split> splits = splitsSince(previous);
     Map<UUID, Long> ends = new HashMap<>(); // the entry of each group after which the upload begins
@@ -108,6 +112,9 @@ final class MomentAttempt {
 
   /** Asks one live replica after another, until one has the entries. */
   private Future<Void> link(RingShard shard, long first, Set<NodeId> lacking, boolean awaitsReplicas) {
+    assert !continuesRing || cut.ring().moments().positions().stream()
+        .allMatch(at -> !at.groupId().equals(shard.groupId()) || at.index() + 1 == first)
+        || broken("the log of shard " + shard.shard() + " goes on at " + first + ", and not behind its log position");
     NodeId node = uploads.source(shard, null, routes.leaderOf(shard.shard()), lacking);
     long last = cut.atCut(shard.shard()).index();
     if (node == null || last < first) {
@@ -137,11 +144,16 @@ final class MomentAttempt {
     // A checkpoint lies between the cut and the release, so a backup needs the later of their times. That is not always
     // the release's, because dates go back when the nodes' clocks do.
     long timeMs = ofBackup ? Math.max(at.timeMs(), cut.atRelease(shard.shard()).timeMs()) : at.timeMs();
+    assert cut.checkHeldAt(shard.shard(), at.index());
+    assert timeMs >= at.timeMs() && (!ofBackup || timeMs >= cut.atRelease(shard.shard()).timeMs())
+        || broken("the cut of shard " + shard.shard() + " is dated before its entries");
     return new Moment.Cut(shard.shard(), shard.groupId(), node, at.term(), at.index(), at.revision(), at.digest(),
         timeMs, file);
   }
 
   private Moment.Cut repeated(Moment.Cut at) {
+    assert !ofBackup && cut.atCut(at.shard()).changedIndex() <= at.index()
+        || broken("a log backup leaves out needed entries of shard " + at.shard() + " after " + at.index());
     Probes.reached("a moment spares an idle shard");
     return new Moment.Cut(at.shard(), at.groupId(), at.node(), at.term(), at.index(), at.revision(), at.digest(),
         cut.atCut(at.shard()).timeMs(), null);
@@ -151,6 +163,8 @@ final class MomentAttempt {
     Ring ring = cut.ring();
     long firstCutMs = cut.shards().stream().mapToLong(shard -> cut.atCut(shard.shard()).timeMs()).min().orElseThrow();
     long timeMs = firstCutMs - 1; // more entries of the same millisecond may follow a cut
+    assert cut.shards().stream().allMatch(shard -> timeMs < cut.atCut(shard.shard()).timeMs())
+        || broken("a log backup claims the writes after its cut");
     return new Moment(ring.clusterId(), uploads.id().number(), previous, timeMs, ring.featureLevel(), ring.epoch(),
         cut.shards().stream().map(cuts).toList(), splits);
   }

@@ -1,5 +1,7 @@
 package io.borough.verticles.backup;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -126,6 +128,7 @@ final class MomentCoordinator {
   /** Checks the shards' majorities and the target first, so that no message is held for an attempt that must fail. */
   private Future<Void> make(Ring ring, long nowMs) {
     ClusterCut cut = new ClusterCut(host.router(), host.messenger().ticker(), ring);
+    assert ofBackup.isComplete() || broken("a log backup begins during that of a backup");
     MomentAttempt attempt = begin(cut);
     for (RingShard shard : cut.shards()) {
       if (2 * shard.replicas().stream().filter(node -> host.nodes().byNodeId(node) != null).count()
@@ -139,6 +142,7 @@ final class MomentCoordinator {
             .compose(made -> attempt.after(previous, !served.isEmpty(), awaitsReplicas)))))
         .map(ended -> {
           if (ended.moments().hasBase(ended.backups())) {
+            assert last.number() == ring.lastAttempt() || broken("requests are answered with the earlier " + last);
             served.forEach(request -> request.reply(new MomentMade(last.untilMs())));
             served.clear();
           }
@@ -155,6 +159,7 @@ final class MomentCoordinator {
     if (host.logEveryMs(ring) == 0) {
       return Future.succeededFuture();
     }
+    assert !isRunning() || broken("the log backup of a backup begins during another log backup");
     MomentAttempt attempt = begin(cut);
     Future<Moment> continued =
         previous(ring).compose(previous -> attempt.after(previous, true, RingMoments.crossesSplits(ring)));
@@ -198,6 +203,10 @@ final class MomentCoordinator {
   private Future<Ring> complete(Ring ring, long timeMs, Future<Moment> uploaded) {
     NodeUploads own = uploads;
     return uploaded.compose(moment -> worker.ask(target, () -> {
+      assert moment.number() == ring.lastAttempt() && moment.cuts().size() == ring.shards().size() - 1
+          && (moment.previous() == 0 ? moment.number() == ring.backups().begun()
+              : ring.moments().first() <= moment.previous() && moment.previous() < moment.number())
+          || broken("log backup " + moment.id() + " does not continue the chain of " + ring);
       target.log().complete(moment);
       return moment;
     })).andThen(written -> {

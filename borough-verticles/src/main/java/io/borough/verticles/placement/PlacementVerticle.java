@@ -1,5 +1,7 @@
 package io.borough.verticles.placement;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -263,6 +265,8 @@ public final class PlacementVerticle extends VerticleBase {
   }
 
   private void begin(RingShard row, String what, Future<?> step) {
+    assert !busy.contains(row.shard()) && busy.size() < MAX_STEPS_AT_ONCE
+        || broken("shard " + row.shard() + " begins a step beside those of " + busy);
     busy.add(row.shard());
     LOG.trace("Shard {} at epoch {}: {}", row.shard(), row.epoch(), what);
     step.onComplete(done -> {
@@ -344,6 +348,8 @@ public final class PlacementVerticle extends VerticleBase {
         routes.setRing(read.ring());
         return Future.succeededFuture();
       }
+      assert read.ring().hasTombstone(tombstone.shard(), nodeId) && (row == null || !row.concerns(nodeId))
+          || broken("a replica is deleted that " + read.ring() + " has not removed: " + tombstone);
       UUID group = tombstone.groupId();
       Future<CloseGroup> close = row == null || !row.groupId().equals(group)
           ? Future.succeededFuture(new CloseGroup(group))

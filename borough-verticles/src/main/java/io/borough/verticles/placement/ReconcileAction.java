@@ -1,5 +1,7 @@
 package io.borough.verticles.placement;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftRole;
 import io.borough.impl.topology.NodeId;
@@ -64,6 +66,13 @@ sealed interface ReconcileAction {
    * @param live ids of the nodes that are reachable now
    */
   static ReconcileAction of(Ring ring, RingShard row, GroupState state, NodeId own, Set<NodeId> live) {
+    ReconcileAction step = decide(ring, row, state, own, live);
+    assert isSafe(step, ring, row, state, own, live)
+        || broken(step + " is no step of " + own + " for " + row + " and " + state);
+    return step;
+  }
+
+  private static ReconcileAction decide(Ring ring, RingShard row, GroupState state, NodeId own, Set<NodeId> live) {
     if (!row.concerns(own)) {
       if (state != null && mayAct(state)) {
         return new Report(state.peers());
@@ -85,6 +94,45 @@ sealed interface ReconcileAction {
     Set<NodeId> real = new HashSet<>(state.peers());
     return row.move() == null
         ? settled(ring, row, state, real, own, live) : new Moving(ring, row, state, real, own, live).step();
+  }
+
+  /** Judges a step by what it would do to the group, however it was decided. */
+  private static boolean isSafe(ReconcileAction step, Ring ring, RingShard row, GroupState state, NodeId own,
+      Set<NodeId> live) {
+    if (step instanceof Open open) {
+      return row.concerns(own) && (state == null || state.role() == RaftRole.CLOSED) && (open.initialPeers().isEmpty()
+          || state == null && own.equals(row.founder()) && row.replicas().size() == 1);
+    } else if (step instanceof Delete delete) {
+      return !row.concerns(own) && delete.tombstone().nodeId().equals(own)
+          && delete.tombstone().shard().equals(row.shard());
+    } else if (step instanceof Discard) {
+      return !row.concerns(own) && state.peers().isEmpty();
+    } else if (state == null || state.role() != RaftRole.LEADER || !state.ready() || !state.committed()) {
+      return step instanceof None && (state != null || !row.concerns(own));
+    }
+    Set<NodeId> real = Set.copyOf(state.peers());
+    if (step instanceof Add add) {
+      NodeId added = add.target().nodeId();
+      return added.equals(row.move().add()) && ring.isUp(added) && live.contains(added)
+          && real.equals(Set.copyOf(add.expected())) && differBy(added, add.next(), real);
+    } else if (step instanceof Remove remove) {
+      NodeId added = row.move().add();
+      boolean isReplaced = added == null || real.contains(added) && ring.isUp(added) && live.contains(added);
+      return remove.nodeId().equals(row.move().remove()) && real.contains(remove.nodeId())
+          && (!live.contains(remove.nodeId()) || isReplaced && !remove.nodeId().equals(own))
+          && real.equals(Set.copyOf(remove.expected())) && differBy(remove.nodeId(), remove.next(), real)
+          && 2 * remove.next().stream().filter(node -> live.contains(node.nodeId())).count() > remove.next().size();
+    } else if (step instanceof HandOver handOver) {
+      return handOver.targets().stream().map(RingNode::nodeId).allMatch(id -> !id.equals(own) && real.contains(id)
+          && ring.isUp(id) && live.contains(id) && row.replicasAfterMove().contains(id));
+    }
+    return step instanceof Report report ? real.equals(Set.copyOf(report.replicas()))
+        : real.equals(Set.copyOf(row.replicasAfterMove())) == (row.move() == null);
+  }
+
+  private static boolean differBy(NodeId changed, List<RingNode> next, Set<NodeId> real) {
+    return next.size() == real.size() + (real.contains(changed) ? -1 : 1)
+        && next.stream().allMatch(node -> real.contains(node.nodeId()) != node.nodeId().equals(changed));
   }
 
   /** Only a ready leader acts. A configuration in transition is finished by Raft itself. */

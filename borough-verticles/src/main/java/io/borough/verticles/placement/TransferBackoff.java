@@ -1,5 +1,7 @@
 package io.borough.verticles.placement;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.async.Backoff;
 import io.borough.impl.topology.NodeId;
 import java.util.HashMap;
@@ -38,12 +40,14 @@ final class TransferBackoff {
     if (underWay != null || nowNanos - nextNanos < 0 || wait != null && nowNanos - wait.untilNanos < 0) {
       return false;
     }
+    assert underWay == null || broken("a transfer begins during the one to " + underWay);
     underWay = transferee;
     return true;
   }
 
   /** Ends an attempt that was abandoned because the other node lags behind. */
   void putOff(long nowNanos) {
+    assert underWay != null || broken("a transfer ends that has not begun");
     underWay = null;
     nextNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(PAUSE_MS);
   }

@@ -1,5 +1,7 @@
 package io.borough.verticles.planner;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -57,6 +59,8 @@ final class LeaderShares {
 
   /** Returns the sum of share²/weight over the nodes, which is smallest when the shares follow the weights. */
   long cost() {
+    assert nodes.up().allMatch(node -> shares[node] == led[node].stream().mapToLong(row -> sizes[row]).sum()
+        && led[node].stream().allMatch(row -> leaders[row] == node)) || broken("a share differs from its arcs");
     return nodes.up().mapToLong(node -> cost(node, shares[node])).sum();
   }
 

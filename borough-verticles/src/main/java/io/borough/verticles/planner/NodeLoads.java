@@ -3,6 +3,7 @@ package io.borough.verticles.planner;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
+import java.util.Arrays;
 
 /**
  * Counts what each node holds, and compares nodes by what they hold for their weight.
@@ -95,6 +96,10 @@ final class NodeLoads {
   /** Returns whether moving one item between nodes that are UP makes the sum of n²/weight greater. */
   boolean isWorseMoved(int from, int to) {
     return afterAdding(to) * nodes.weight(from) > beforeRemoving(from) * nodes.weight(to);
+  }
+
+  boolean hasCountsOf(NodeLoads other) {
+    return Arrays.equals(counts, other.counts);
   }
 
   private long afterAdding(int node) {

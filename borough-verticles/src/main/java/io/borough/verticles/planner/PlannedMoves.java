@@ -1,5 +1,7 @@
 package io.borough.verticles.planner;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingMoments;
@@ -7,8 +9,10 @@ import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** The moves that one step of a plan begins. Counts them, with the moves under way, against the planner's limits. */
 final class PlannedMoves {
@@ -52,6 +56,9 @@ final class PlannedMoves {
   }
 
   void begin(RingShard row, ShardMove move) {
+    assert !hasBegun(row) && nodes.hasLiveMajority(row.replicas())
+        && (move.add() != null || nodes.hasLiveMajority(row.withMove(move).replicasAfterMove()))
+        || broken(move + " is the second move of " + row + ", or lacks a live majority");
     begun.put(row.shard(), row.withMove(move));
     count(move);
     loads.add(move.add());
@@ -79,5 +86,24 @@ final class PlannedMoves {
     if (node != NodeIndex.UNKNOWN) {
       movesByNode[node]++;
     }
+  }
+
+  /** Counts the moves and the replicas of the plan anew, from its rows. */
+  boolean checkCounts(Ring ring) {
+    List<RingShard> rows = ring.shards().stream().map(row -> begun.getOrDefault(row.shard(), row)).toList();
+    List<ShardMove> all = rows.stream().filter(row -> row.move() != null).map(RingShard::move).toList();
+    assert moveCount == all.size() && (begun.isEmpty() || all.size() <= limits.maxMovesPerCluster())
+        || broken(all.size() + " moves are planned, and " + moveCount + " are counted");
+    for (RingShard row : begun.values()) {
+      NodeId added = row.move().add();
+      assert added == null || !row.replicas().contains(added) && !ring.hasTombstone(row.shard(), added)
+          && !nodes.hasFailed(row.shard(), nodes.of(added)) || broken(row + " adds a node that may not hold it");
+      assert IntStream.of(nodes.of(added), nodes.of(row.move().remove())).filter(nodes::isUp).mapToObj(nodes::id)
+          .allMatch(id -> all.stream().filter(move -> id.equals(move.add()) || id.equals(move.remove())).count()
+              <= limits.maxMovesPerNode()) || broken(row + " gives a node too many moves");
+    }
+    NodeLoads counted = new NodeLoads(nodes);
+    rows.forEach(row -> row.replicasAfterMove().forEach(counted::add));
+    return loads.hasCountsOf(counted) || broken("the loads of the nodes differ from the planned rows");
   }
 }

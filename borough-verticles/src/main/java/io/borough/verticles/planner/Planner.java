@@ -1,10 +1,13 @@
 package io.borough.verticles.planner;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.topology.ShardMove;
 import io.borough.info.NodeState;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +62,9 @@ public record Planner(int redundancy, int maxMovesPerNode, int maxMovesPerCluste
       ReplicaBalance.beginForIdleNode(ring, nodes, moves);
       changed = moves.begun();
     }
+    assert changed.values().stream().allMatch(row -> checkRow(ring, ring.shard(row.shard()), row, live, expired))
+        || broken("a row of the plan is wrong");
+    assert moves.checkCounts(ring);
     return changed.isEmpty() ? Optional.empty() : Optional.of(with(ring, changed));
   }
 
@@ -81,5 +87,23 @@ public record Planner(int redundancy, int maxMovesPerNode, int maxMovesPerCluste
     List<RingShard> shards = new ArrayList<>(ring.shards());
     shards.replaceAll(row -> changed.getOrDefault(row.shard(), row));
     return ring.withShards(shards);
+  }
+
+  private boolean checkRow(Ring ring, RingShard was, RingShard row, Set<NodeId> live, Set<NodeId> expired) {
+    ShardMove move = row.move();
+    assert was.move() == null && row.epoch() == was.epoch() + 1 && row.replicas().size() == was.replicas().size()
+        && row.replicas().containsAll(was.replicas()) || broken(row + " is planned after " + was);
+    NodeId gains = move == null ? row.replicas().get(0) : move.add();
+    assert gains == null || ring.isUp(gains) && live.contains(gains) || broken(row + " relies on an absent node");
+    if (move == null) {
+      NodeId first = was.replicas().get(0);
+      return !gains.equals(first) && (live.contains(first) || !ring.isUp(first)) || broken(row + " needs no new order");
+    }
+    boolean drains = move.remove() != null && ring.node(move.remove()) != null
+        && ring.node(move.remove()).state() == NodeState.DRAINING;
+    return (move.remove() == null ? row.replicas().size() <= redundancy
+        : gains == null ? drains || row.replicas().size() > redundancy + 1
+        : drains || expired.contains(move.remove()) || live.containsAll(row.replicas()))
+        || broken(row + " has a move without a cause, at redundancy " + redundancy);
   }
 }

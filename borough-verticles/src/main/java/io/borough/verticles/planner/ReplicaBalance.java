@@ -1,5 +1,7 @@
 package io.borough.verticles.planner;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
@@ -141,6 +143,9 @@ final class ReplicaBalance {
   }
 
   private void move(Movable row, int from, int to) {
+    assert !moves.awaitsLogBackup(row.row) || broken(row.row + " moves before the log backup that needs it");
+    assert nodes.countInZoneOf(to, row.holders, from) + (loads.isWorseMoved(from, to) ? 1 : 0)
+        <= nodes.countInZoneOf(from, row.holders, from) || broken("a move of " + row.row + " worsens the balance");
     moves.begin(row.row, new ShardMove(nodes.id(to), nodes.id(from)));
   }
 }

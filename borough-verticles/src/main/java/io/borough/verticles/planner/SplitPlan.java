@@ -1,5 +1,7 @@
 package io.borough.verticles.planner;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.topology.Activity;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Job;
@@ -148,6 +150,9 @@ public final class SplitPlan {
     } else if (obstacle != null) { // next() has dealt with an open split
       return new Step(shard, Wait.BACKUP, waits + "for the end of a backup.");
     }
+    assert shardCount(ring) < Math.min(maxShards, upCount(ring)) && upSince.size() == upCount(ring)
+        && msSince(upSince.get(shardCount(ring)), nowNanos) >= splitAfterMs && Activity.in(ring).isEmpty()
+        || broken("the split of shard " + shard + " is not due in " + ring);
     return new Step(shard, Wait.NOTHING, "Shard " + shard + " is split next, since " + upCount(ring)
         + " nodes outnumber the data shards.");
   }

@@ -1,5 +1,7 @@
 package io.borough.verticles.ring;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -161,6 +163,7 @@ final class Coordinator {
     if (next == version.ring()) {
       return Future.succeededFuture(next);
     }
+    assert RingInvariants.checkChange(version.ring(), next);
     return store.write(next, version.revision()).map(written -> {
       recordMembers(version.ring(), next);
       return remember(written).ring();
@@ -185,6 +188,7 @@ final class Coordinator {
   }
 
   private void finish(Change change, Ring ring, BoroughException failure) {
+    assert change == current || broken(change.name + " ends, and is not under way");
     current = null;
     if (failure == null) {
       change.done.tryComplete(ring);

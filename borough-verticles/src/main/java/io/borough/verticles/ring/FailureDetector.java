@@ -1,5 +1,7 @@
 package io.borough.verticles.ring;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -58,6 +60,7 @@ final class FailureDetector {
         found.add(node.nodeId());
       }
     }
+    assert found.stream().noneMatch(live::contains) || broken("a live node is among the unreachable " + found);
     return found;
   }
 

@@ -1,5 +1,7 @@
 package io.borough.verticles.ring;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.RingMessages.JoinRequest;
@@ -141,7 +143,11 @@ final class RingTransitions {
     if (row.epoch() != report.epoch()) {
       throw stale(row, report);
     }
-    return isStepOfMove(row, reported) ? withMove(ring, row, report, reported) : takenOver(ring, row, report, reported);
+    Ring next = isStepOfMove(row, reported)
+        ? withMove(ring, row, report, reported) : takenOver(ring, row, report, reported);
+    assert next.shard(row.shard()).move() == null && Set.copyOf(next.shard(row.shard()).replicas()).equals(reported)
+        || broken(next.shard(row.shard()) + " follows a report of " + reported);
+    return next;
   }
 
   private static boolean isStepOfMove(RingShard row, Set<NodeId> reported) {
@@ -311,6 +317,8 @@ final class RingTransitions {
       throw ErrorCode.NO_QUORUM.failure("shard " + row.shard() + " has no majority without the replica of "
           + lost.nodeId() + ", which stays as it is");
     }
+    assert row.replicas().stream().filter(id -> id.equals(lost.nodeId()) || !live.contains(id)).count() < others
+        || broken("shard " + row.shard() + " gives up a replica that may have the only copy of a write");
     return ring.withShard(row.withMove(new ShardMove(null, lost.nodeId())));
   }
 

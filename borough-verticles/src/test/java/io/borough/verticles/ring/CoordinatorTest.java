@@ -34,6 +34,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,8 +118,11 @@ class CoordinatorTest {
 
   @Test
   void aNodeThatHasLeftIsAudited() {
-    await(change(ring -> ring.withNode(ring.nodes().get(0).withState(NodeState.LEFT))));
-    assertThat(audited).singleElement().asString().contains("NODE_LEFT", start.nodes().get(0).nodeId().text());
+    await(change(CoordinatorTest::added));
+    audited.clear();
+    await(change(ring -> RingTransitions.leaving(ring, nodeId("n2"))));
+    await(change(ring -> RingTransitions.left(ring, Set.of())));
+    assertThat(audited).singleElement().asString().contains("NODE_LEFT", "\"n2\"");
   }
 
   /** Nothing was written, so it may be asked again; and a mismatch of ours would look like the asker's own. */

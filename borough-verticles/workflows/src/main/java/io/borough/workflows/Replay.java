@@ -1,5 +1,6 @@
 package io.borough.workflows;
 
+import static io.borough.impl.invariant.Invariants.broken;
 import static io.borough.workflows.impl.Blockage.BOUND_PASSED;
 import static io.borough.workflows.impl.Blockage.CHANGED_CODE;
 import static io.borough.workflows.impl.Blockage.CHANGED_RESULT;
@@ -260,6 +261,8 @@ final class Replay<I, R> implements Flow {
     } else if (blockage == null && nextInput != null) {
       end(null);
     }
+    assert !returned && failure == null || returned == (failure == null) && matcher.firstUnmet() == null
+        || broken("a method both returns and fails, or ends before its stored steps");
     return this;
   }
 
@@ -303,6 +306,8 @@ final class Replay<I, R> implements Flow {
       }
     }
     returned = true;
+    assert uncommitted.stream().noneMatch(each -> each.row.hasFailed() && !each.awaited && !each.hasLost)
+        || broken("a method returns past a failure that it has not seen");
     if (result != null && run.declaration.result != null) {
       asStored("the result", run.declaration.result, result);
     }
@@ -493,6 +498,7 @@ final class Replay<I, R> implements Flow {
       }
     }
     meet(name, Kind.COMMIT, null, null, null);
+    assert uncommitted.stream().allMatch(each -> each.row.hasOutcome()) || broken("a commit passes an open step");
     uncommitted.clear();
   }
 
@@ -598,6 +604,8 @@ final class Replay<I, R> implements Flow {
       throw suspend();
     }
     now = row.ended.isAfter(now) ? row.ended : now;
+    assert row.state != State.UNCERTAIN && !now.isBefore(row.ended) && !now.isBefore(run.row.started)
+        || broken("a method passes step " + row.number + " before its outcome");
   }
 
   private void requireNotLost(StepRow row) {
@@ -614,6 +622,7 @@ final class Replay<I, R> implements Flow {
       lastRefusal = row.failure.toException();
       throw lastRefusal;
     }
+    assert row.state == State.SUCCEEDED || broken("the await of a step returns that is " + row.state);
     matcher.awaited(row);
   }
 

@@ -1,5 +1,7 @@
 package io.borough.workflows;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.ServiceCall;
 import io.borough.TaskResult;
 import io.borough.error.HandlerException;
@@ -328,6 +330,8 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   private void end(StepRow step, State outcome, Instant now, Buffer result, WorkflowFailure failure) {
+    assert open.contains(step) || step.kind == Kind.SIGNAL && outcome == State.CANCELLED
+        || broken("step " + step.number + " is " + step.state + ", and ends again as " + outcome);
     step.end(outcome, now, result, failure);
     if (!step.needsOutcome()) {
       open.remove(step);
@@ -345,6 +349,8 @@ final class Run<I, R> implements ReplayedRun {
     StepRow winner = rivals.stream().filter(StepRow::hasOutcome)
         .reduce((earliest, next) -> next.hasEndedBefore(earliest) ? next : earliest).orElse(null);
     if (winner != null) {
+      assert rivals.stream().noneMatch(rival -> rival.hasOutcome() && rival.hasEndedBefore(winner))
+          || broken("step " + winner.number + " wins against an earlier one");
       race.winner = winner.number;
       race.rivals = List.of();
       end(race, State.SUCCEEDED, winner.ended, null, null);
@@ -405,6 +411,7 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   private void stop(WorkflowFailure failure, Instant now) {
+    assert !hasStopped() && row.ended == null || broken("a run stops that has stopped or ended");
     row.failure = failure;
     endDeadline();
     forEachOpen(open, step -> {
@@ -524,6 +531,7 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   private Changes<I, R> takeChanges() {
+    assert checkRows();
     row.number++;
     if (row.ended != null) {
       reportToParent();
@@ -574,6 +582,7 @@ final class Run<I, R> implements ReplayedRun {
       row.state = row.blockedBy != null ? WorkflowState.BLOCKED
           : hasStopped() ? WorkflowState.UNDOING : WorkflowState.RUNNING;
     }
+    assert checkProgress();
   }
 
   /** Gives waiting signals to open steps, and returns whether there were any. */
@@ -739,6 +748,7 @@ final class Run<I, R> implements ReplayedRun {
   private void appendAll(List<NewStep> found, Moment at) {
     for (NewStep each : found) {
       StepRow step = each.row();
+      assert checkNew(step);
       step.began = at.now();
       step.revision = at.revision();
       step.until = step.limit == null ? step.until : after(at.now(), step.limit);
@@ -789,5 +799,44 @@ final class Run<I, R> implements ReplayedRun {
     Replay<I, R> replay = hasStopped() ? Replay.of(this).withNextUndo() : Replay.of(this);
     WorkflowFailure finding = replay.blockage() != null ? replay.blockage() : replay.warning();
     return finding != null || hasStopped() ? finding : Undos.firstChange(this, replay.undoable());
+  }
+
+  private boolean checkNew(StepRow step) {
+    assert step.number == steps.size() + 1 || broken("step " + step.number + " follows step " + steps.size());
+    if (step.undoes == 0) {
+      return !hasStopped() || broken("step " + step.number + " begins in a run that has stopped");
+    }
+    StepRow done = step(step.undoes);
+    boolean isNext = !row.named ? done.number < lastUndone : steps.stream().skip(done.number).noneMatch(later ->
+        later.kind == Kind.COMMIT || later.state == State.SUCCEEDED && later.undoable && !later.isUndoBegun);
+    return !done.isUndoBegun && (done.state == State.GAVE_UP
+        || done.state == State.SUCCEEDED && hasStopped() && awaitsOnlyDetachedUndos() && isNext)
+        || broken("the undo of step " + done.number + ", which is " + done.state + ", begins twice or out of turn");
+  }
+
+  /** What a run has left undone must wait for an event. */
+  private boolean checkProgress() {
+    assert (row.ended != null ? open.isEmpty() && row.blockedBy == null
+        : !open.isEmpty() || row.blockedBy != null || changes.nextInput != null)
+        || broken("a run is " + row.state + " with " + open.size() + " open steps");
+    assert row.deadline == null || !hasStopped() && !hasCommitted() && row.ended == null
+        || broken("a run keeps a deadline that is void");
+    assert !(row.cancelled && hasCommitted()) || broken("a run has committed, and is cancelled");
+    return open.stream().allMatch(step -> step.hasEffect()
+        || !hasStopped() && (step.kind != Kind.SIGNAL || inbox.next(step.givenName()) == 0))
+        || broken("a wait stays open although its signal is there or its run has stopped");
+  }
+
+  /** The lists, the inbox and the changes of a turn must agree with the rows. */
+  private boolean checkRows() {
+    assert open.equals(steps.stream().filter(StepRow::needsOutcome).toList())
+        || broken("the " + open.size() + " open steps are not those that need an outcome");
+    assert changes.begun.stream().map(NewStep::row)
+        .allMatch(step -> changes.rows.contains(step) && (step.state == State.OPEN || !step.hasEffect()))
+        && changes.abandoned.stream().allMatch(step -> changes.rows.contains(step) && step.state != State.OPEN)
+        || broken("a turn begins or cancels work that does not fit its step's row");
+    assert changes.result == null && changes.nextInput == null || open.isEmpty() && !hasStopped()
+        || broken("a run returns or continues although it has open steps or has stopped");
+    return inbox.checkTaken(stepsOfMethod);
   }
 }

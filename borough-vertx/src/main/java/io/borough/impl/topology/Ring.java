@@ -1,5 +1,7 @@
 package io.borough.impl.topology;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.wire.RecordCodec;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
@@ -118,6 +120,9 @@ public final class Ring implements WireMessage {
         high = middle - 1;
       }
     }
+    assert Long.compareUnsigned(byArc[low].arcStart(), point) <= 0
+        && (low + 1 == byArc.length || Long.compareUnsigned(point, byArc[low + 1].arcStart()) < 0)
+        || broken("a point is outside the arc of shard " + byArc[low].shard());
     return byArc[low];
   }
 
@@ -132,6 +137,7 @@ public final class Ring implements WireMessage {
     for (int i = 0; i < byArc.length; i++) {
       if (byArc[i].shard().equals(shard)) {
         long last = i + 1 == byArc.length ? -1 : byArc[i + 1].arcStart() - 1;
+        assert shardAt(last + 1).arcStart() == last + 1 || broken("no arc begins behind that of shard " + shard);
         return new Arc(byArc[i].arcStart(), last, split.isOpen() ? split.number() - 1 : epoch, List.of(), List.of());
       }
     }

@@ -1,5 +1,7 @@
 package io.borough.verticles.backup.store;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -228,6 +230,8 @@ public final class BackupTarget implements AutoCloseable {
         countedShards = 0;
       }
       if (complete == keep) {
+        assert id.number() < newest.number() && spared.size() >= keep
+            || broken("backup " + id + " is pruned too early");
         delete(id.manifest());
         continue;
       }

@@ -1,5 +1,7 @@
 package io.borough.verticles.backup.store;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.FeatureLevel;
@@ -19,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Finds the backup and the log backups that lead to a time, from the names of one cluster's manifests in a target.
@@ -92,6 +95,8 @@ public final class Chain {
       run.add(moment);
     }
     Collections.reverse(run);
+    assert isBackup(run.get(0)) && IntStream.range(1, run.size()).allMatch(i -> run.get(i).previous() != 0
+        && run.get(i).previous() <= run.get(i - 1).number()) || broken("the run to " + end + " has no base, or a gap");
     return List.copyOf(run);
   }
 
@@ -153,6 +158,9 @@ public final class Chain {
   public Route toMoment(long timeMs) {
     List<MomentId> run = runAt(timeMs);
     int end = lastIndex(run, moment -> moment.untilMs() <= timeMs || moment.timeMs() == timeMs);
+    assert (run.get(end).untilMs() <= timeMs || run.get(end).timeMs() == timeMs)
+        && run.stream().skip(end + 1L).allMatch(later -> later.untilMs() > timeMs)
+        || broken(run.get(end) + " is not the last log backup before the wanted time");
     return route(run.subList(0, end + 1), this::isBackup);
   }
 
@@ -195,6 +203,7 @@ public final class Chain {
 
   private Route route(List<MomentId> run, Predicate<MomentId> mayBeBase) {
     int base = lastIndex(run, mayBeBase);
+    assert isBackup(run.get(base)) || broken("a route begins at " + run.get(base) + ", which has no backup");
     return new Route(target.manifest(run.get(base).attempt()), run.subList(base + 1, run.size()), last(run).timeMs());
   }
 

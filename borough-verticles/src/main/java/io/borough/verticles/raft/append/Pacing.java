@@ -1,5 +1,7 @@
 package io.borough.verticles.raft.append;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -76,6 +78,8 @@ final class Pacing {
     /** Notes that the follower has confirmed the entries up to an index. */
     void confirmed(long index, long now) {
       synchronized (Pacing.this) {
+        assert confirmedIndex <= index && index <= sentIndex
+            || broken("entry " + index + " is confirmed after " + confirmedIndex + ", of " + sentIndex + " sent");
         confirmedIndex = index;
         int rank = ranked.indexOf(this);
         for (; rank > 0 && ranked.get(rank - 1).confirmedIndex < index; rank--) {

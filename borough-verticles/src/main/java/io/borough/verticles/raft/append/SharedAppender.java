@@ -1,5 +1,8 @@
 package io.borough.verticles.raft.append;
 
+import static io.borough.impl.invariant.Invariants.MAX_ITEMS;
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.async.Ticker;
 import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
@@ -128,6 +131,7 @@ public final class SharedAppender {
       int voters = ratis.getServer().getRaftConf().getCurrentPeers().size();
       synchronized (this) {
         long confirmed = follower.getMatchIndex();
+        assert period == null || broken(follower.getName() + " has two periods");
         period = new Period(stream, pacing.join(voters, confirmed, ticker.nanos()), confirmed);
       }
     }
@@ -148,7 +152,7 @@ public final class SharedAppender {
       current.send();
     } catch (IOException | RuntimeException | Error e) { // Ratis's sender meets a lasting cause too, and handles it
       LOG.debug("{}: no entries are sent on the shared stream", follower.getName(), e);
-      current.broken();
+      current.fallBack();
     } finally {
       sending.unlock();
     }
@@ -266,9 +270,13 @@ public final class SharedAppender {
         }
         long now = ticker.nanos();
         sentIndex += entries.size();
+        assert entries.get(0).getIndex() == previous.getIndex() + 1
+            && entries.get(entries.size() - 1).getIndex() == sentIndex && sentIndex <= lastIndex
+            || broken(entries.size() + " entries after " + previous + " end at " + sentIndex);
         open.add(new Request(callId, sentIndex, request.getSerializedSize(), now));
         openBytes += request.getSerializedSize();
         pace.sent(sentIndex, now);
+        assert checkOpen();
       }
       follower.updateLastRpcSendTime(false);
       streams.countRequest(entries.size());
@@ -303,11 +311,12 @@ public final class SharedAppender {
         Request request = open.peek();
         if (request == null || request.callId() != reply.getServerReply().getCallId()
             || reply.getResult() != AppendResult.SUCCESS || reply.getMatchIndex() != request.lastIndex()) {
-          broken();
+          fallBack();
           return false;
         }
         open.remove();
         openBytes -= request.bytes();
+        assert checkOpen();
         pace.confirmed(request.lastIndex(), ticker.nanos());
         follower.updateLastRpcResponseTime();
         follower.updateCommitIndex(reply.getFollowerCommit()); // the leader state's method would send, and so wait
@@ -321,7 +330,7 @@ public final class SharedAppender {
     }
 
     @Override
-    public void broken() {
+    public void fallBack() {
       synchronized (SharedAppender.this) {
         if (period == this) {
           pausedUntilNanos = ticker.nanos() + timeoutNanos;
@@ -341,8 +350,16 @@ public final class SharedAppender {
       }
     }
 
+    private boolean checkOpen() {
+      assert Thread.holdsLock(SharedAppender.this) && period == this || broken("a period acts after its end");
+      return open.size() > MAX_ITEMS || openBytes == open.stream().mapToLong(Request::bytes).sum()
+          && open.stream().mapToLong(Request::lastIndex).max().orElse(sentIndex) == sentIndex
+          || broken(openBytes + " bytes up to entry " + sentIndex + " are counted for " + open);
+    }
+
     /** Requires the appender's monitor, and that this is the present period. */
     private void end() {
+      assert checkOpen();
       ending = true;
       pace.leave();
       open.forEach(request -> stream.forget(request.callId()));

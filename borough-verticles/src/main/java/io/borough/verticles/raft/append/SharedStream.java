@@ -1,5 +1,7 @@
 package io.borough.verticles.raft.append;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,7 +46,7 @@ final class SharedStream {
     void replied(AppendEntriesReplyProto reply);
 
     /** The stream has ended before a request was answered. */
-    void broken();
+    void fallBack();
   }
 
   private record Open(Sender sender, int bytes) {}
@@ -127,6 +129,7 @@ final class SharedStream {
       return null;
     }
     openBytes.addAndGet(-request.bytes());
+    assert openBytes.get() >= 0 || broken("more bytes are answered than were sent");
     return request.sender();
   }
 
@@ -138,7 +141,7 @@ final class SharedStream {
   }
 
   private void failOpen() {
-    open.keySet().stream().map(this::take).filter(Objects::nonNull).forEach(Sender::broken);
+    open.keySet().stream().map(this::take).filter(Objects::nonNull).forEach(Sender::fallBack);
   }
 
   private final class Replies extends ClientCall.Listener<AppendEntriesReplyProto> {

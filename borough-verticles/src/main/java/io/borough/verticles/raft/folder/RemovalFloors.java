@@ -1,5 +1,7 @@
 package io.borough.verticles.raft.folder;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.ErrorCode;
 import io.borough.verticles.io.DurableFiles;
 import java.io.IOException;
@@ -65,6 +67,7 @@ public final class RemovalFloors {
     try {
       Files.deleteIfExists(file(group, floor)); // of an attempt whose sync has failed
       DurableFiles.createEmpty(file(group, floor));
+      assert former == null || floor.compareTo(former) > 0 || broken("floor " + floor + " follows " + former);
       floors.put(group, floor);
       if (former != null) {
         Files.deleteIfExists(file(group, former));

@@ -1,5 +1,7 @@
 package io.borough.verticles.raft.log;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -60,6 +62,8 @@ public record LogFiles(List<Segment> segments) {
         boolean stays =
             recent && bytes <= preservedBytes || segment.last() >= firstNeeded && (recent || bytes <= neededBytes);
         if (!stays) {
+          assert segment.last() < Math.min(snapshotIndex, Math.max(firstNeeded, firstPreserved))
+              && (segment.last() < firstNeeded || bytes > neededBytes) || broken(segment + " is purged, and is needed");
           return segment.last();
         }
       }

@@ -1,5 +1,7 @@
 package io.borough.verticles.raft.server;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
@@ -124,6 +126,7 @@ public final class ShardStateMachine extends GroupStateMachine {
       store.onReadFailure(health()::readFailed);
       passed = snapshots.newestIndex(); // Ratis continues after the snapshot, even when the store is ahead
       setLastAppliedTermIndex(storeIndex());
+      assert checkIndices();
     }
   }
 
@@ -211,10 +214,13 @@ public final class ShardStateMachine extends GroupStateMachine {
   }
 
   private void advance(long term, long index) {
+    assert index <= passed + 1 || broken("shard " + shard + " gets entry " + index + " after entry " + passed);
     passed = Math.max(passed, index);
     if (index > getLastAppliedTermIndex().getIndex()) { // a lower index is a replay
       setLastAppliedTermIndex(TermIndex.valueOf(term, index));
     }
+    assert index <= passed || broken("entry " + index + " is not noted as passed");
+    assert checkIndices();
   }
 
   /**
@@ -269,6 +275,8 @@ public final class ShardStateMachine extends GroupStateMachine {
   }
 
   private boolean snapshot() throws IOException {
+    assert !closed && store.appliedIndex() == passed || broken("shard " + shard + " takes a snapshot in a replay");
+    assert checkIndices();
     boolean taken = snapshots.add(storeIndex(), folder -> checkpoint(folder));
     schedule.reset();
     snapshotNanos = ticker.nanos();
@@ -333,6 +341,7 @@ public final class ShardStateMachine extends GroupStateMachine {
     if (log != null && log.isOpened()) {
       long index = purgeIndex(LogFiles.read(logFolder), snapshotIndex, log.getNextIndex(), snapshots.newestBytes());
       if (index >= 0) {
+        assert index < snapshotIndex || broken("entry " + index + " is purged, and the snapshot has " + snapshotIndex);
         purgeLog(index);
       }
     }
@@ -415,6 +424,7 @@ public final class ShardStateMachine extends GroupStateMachine {
       passed = store.appliedIndex();
       schedule.reset();
       setLastAppliedTermIndex(storeIndex());
+      assert checkIndices();
       getLifeCycle().transition(LifeCycle.State.STARTING);
       getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
@@ -477,5 +487,15 @@ public final class ShardStateMachine extends GroupStateMachine {
   @Override
   public SnapshotInfo getLatestSnapshot() {
     return snapshots.getLatestSnapshot();
+  }
+
+  /** The store, Ratis and the readers must know the same last entry, and no snapshot may be ahead or half installed. */
+  private boolean checkIndices() {
+    assert Thread.holdsLock(lock) && installs % 2 == 0 || broken("shard " + shard + " changes during an installation");
+    return storeIndex().equals(getLastAppliedTermIndex()) && applier.appliedIndex() == appliedIndex()
+        && snapshots.newestIndex() <= passed && passed <= appliedIndex()
+        || broken("shard " + shard + ": the store is at " + storeIndex() + ", Ratis at " + getLastAppliedTermIndex()
+            + " after " + passed + ", readers at " + applier.appliedIndex() + ", the snapshot at "
+            + snapshots.newestIndex());
   }
 }

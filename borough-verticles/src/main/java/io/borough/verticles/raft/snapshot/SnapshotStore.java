@@ -1,5 +1,7 @@
 package io.borough.verticles.raft.snapshot;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.verticles.io.DurableFiles;
 import java.io.File;
 import java.io.IOException;
@@ -181,6 +183,8 @@ public final class SnapshotStore implements StateMachineStorage {
     if (isBeingSent(at)) {
       return false;
     }
+    assert at.getIndex() >= newestIndex() && !sent.containsValue(at)
+        || broken("snapshot " + at + " is being sent, or follows that of entry " + newestIndex());
     Path done = path(at);
     Path unfinished = done.resolveSibling(UNFINISHED + done.getFileName());
     DurableFiles.delete(unfinished);
@@ -237,6 +241,8 @@ public final class SnapshotStore implements StateMachineStorage {
   public synchronized void deleteOld() throws IOException {
     for (Path snapshot : newestFirst()) {
       if (termIndex(snapshot).getIndex() < newestIndex() && !isBeingSent(termIndex(snapshot))) {
+        assert !snapshot.equals(newestFolder()) && !sent.containsValue(termIndex(snapshot))
+            || broken("snapshot " + termIndex(snapshot) + " is deleted while it is needed");
         Path unfinished = snapshot.resolveSibling(UNFINISHED + snapshot.getFileName());
         DurableFiles.delete(unfinished);
         DurableFiles.move(snapshot, unfinished); // so that a crash leaves no part of it under a snapshot's name

@@ -94,7 +94,7 @@ class StreamSplitterTest {
           }
 
           @Override
-          public void broken() {
+          public void fallBack() {
             result.complete(Optional.empty());
           }
         });

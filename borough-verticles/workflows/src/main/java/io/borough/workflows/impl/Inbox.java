@@ -1,8 +1,11 @@
 package io.borough.workflows.impl;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.HandlerException;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
@@ -66,6 +69,7 @@ public final class Inbox {
           "at most " + MAX_WAITING + " signals with " + MAX_WAITING_BYTES + " bytes wait for their steps");
     }
     Queue queue = queueOf(name);
+    assert queue.values.higherKey(queue.last) == null || broken("a signal has a number above " + queue.last);
     queue.put(queue.last + 1, value);
     return queue.last;
   }
@@ -91,6 +95,8 @@ public final class Inbox {
         entries.put(KEYS + name + "/" + StepRow.keyOf(++number), value);
       }
     });
+    assert entries.size() == queues.values().stream().mapToInt(queue -> queue.waiting.size()).sum()
+        || broken("the next round gets " + entries.size() + " signals, and not those that wait");
     return entries;
   }
 
@@ -121,5 +127,13 @@ public final class Inbox {
   /** Returns the signal that a step has taken, or null when its row is gone. */
   public Buffer valueOf(StepRow step) {
     return queueOf(step.givenName()).values.get(step.signal);
+  }
+
+  /** Checks that each signal either waits or belongs to one of a run's steps. */
+  public boolean checkTaken(List<StepRow> steps) {
+    List<StepRow> takers = steps.stream().filter(step -> step.signal != 0 && valueOf(step) != null).toList();
+    return takers.stream().noneMatch(step -> queueOf(step.givenName()).waiting.containsKey(step.signal))
+        && takers.size() == queues.values().stream().mapToInt(each -> each.values.size() - each.waiting.size()).sum()
+        || broken("the signals that do not wait are not those of the " + takers.size() + " steps that have one");
   }
 }
