@@ -66,12 +66,8 @@ public final class ServiceCall<R> {
   }
 
   /**
-   * Adapts the call of a method with a plain result for {@link #of}, {@link Turn#ask} and a workflow's call of a
-   * service. A task's method is started by {@link Turn#callBlockingTask} instead.
-   *
-   * <pre>{@code
-   * turn().ask(Stock.class, "stock/tea", plain(stock -> stock.reserve(2))).onSuccess(Order.class, Order::reserved);
-   * }</pre>
+   * Adapts the call of a method with a plain result for {@link #of}. An application needs no adapter: it calls {@link
+   * Turn#askPlain}, {@link Turn#callBlockingTask} or a workflow's {@code callPlain}.
    *
    * @param call calls exactly one method of its argument, and returns that method's result as it is
    * @param <S> the interface

@@ -283,7 +283,7 @@ public interface Turn extends ReadTurn {
    * @param service the interface of the receiver's service
    * @param partition the receiver
    * @param call is called at once, calls exactly one method of its argument, which only notes the call, and returns
-   *     that method's future. {@link ServiceCall#plain} and {@link ServiceCall#plainVoid} adapt a method without one
+   *     that method's future. A method without one takes {@link #askPlain} or {@link #askVoid}
    * @param <S> the interface
    * @param <R> the result
    * @return the question, which can be told which methods its answer calls
@@ -291,6 +291,33 @@ public interface Turn extends ReadTurn {
    */
   default <S, R> Question<R> ask(Class<S> service, String partition, Function<S, Future<R>> call) {
     return RecordedQuestion.ask(this, service, partition, call);
+  }
+
+  /**
+   * Asks a method that returns a plain result; otherwise as {@link #ask(Class, String, Function)}.
+   *
+   * @param service the interface of the receiver's service
+   * @param partition the receiver
+   * @param call calls exactly one method of its argument, and returns that method's result as it is
+   * @param <S> the interface
+   * @param <R> the result
+   * @return the question
+   */
+  default <S, R> Question<R> askPlain(Class<S> service, String partition, BlockingCall<S, R> call) {
+    return ask(service, partition, ServiceCall.plain(call));
+  }
+
+  /**
+   * Asks a {@code void} method; otherwise as {@link #ask(Class, String, Function)}.
+   *
+   * @param service the interface of the receiver's service
+   * @param partition the receiver
+   * @param call calls exactly one method of its argument
+   * @param <S> the interface
+   * @return the question
+   */
+  default <S> Question<Void> askVoid(Class<S> service, String partition, BlockingRun<S> call) {
+    return ask(service, partition, ServiceCall.plainVoid(call));
   }
 
   /**

@@ -6,7 +6,6 @@ import io.borough.Borough;
 import io.borough.Internal;
 import io.borough.MessageFailure;
 import io.borough.ServiceActor;
-import io.borough.ServiceCall;
 import io.borough.Value;
 import io.borough.error.HandlerException;
 import io.borough.junit5.BoroughTest;
@@ -56,7 +55,7 @@ class AnswerRecipeTest {
     @Override
     public void fetch(String item) {
       // snippet: ask
-      turn().ask(Pantry.class, "pantry/main", ServiceCall.plain(pantry -> pantry.take(item)))
+      turn().askPlain(Pantry.class, "pantry/main", pantry -> pantry.take(item))
           .onSuccess(Cook.class, Cook::got)
           .onFailure(Cook.class, Cook::missed);
       // end

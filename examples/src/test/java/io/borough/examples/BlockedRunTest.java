@@ -55,7 +55,7 @@ import org.openqa.selenium.Keys;
 /** An operator finds, reads and repairs the runs of real workflows: by the command, HTTP, Java and the console. */
 @ProcessTest
 @NeedsBrowser
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class BlockedRunTest {
   private static final String TROUBLE = "<b>no\u001b[2J answer";
   private static final long TICKET = 9_007_199_254_740_993L;

@@ -40,7 +40,7 @@ import org.openqa.selenium.Keys;
 /** An operator learns of blocked runs, and lists, reads, repairs, cancels and terminates runs in the console. */
 @ProcessTest
 @NeedsBrowser
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class RunsPageTest {
   private static final String LISTED = "#runs tbody th > a";
 

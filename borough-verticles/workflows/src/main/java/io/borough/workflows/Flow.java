@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import io.borough.BlockingCall;
 import io.borough.BlockingRun;
+import io.borough.ServiceCall;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,10 +48,26 @@ public sealed interface Flow permits Replay {
    * @param <R> the task's result
    * @return the step
    */
+  default <S, R> UndoableStep<S, R> callTask(String name, Class<S> tasks, Function<S, Future<R>> call) {
+    return task(name, tasks, call);
+  }
+
+  /**
+   * Begins a task.
+   *
+   * @param name the step's name
+   * @param tasks an interface that the nodes have registered
+   * @param call calls exactly one method of its argument, and returns that method's future
+   * @param <S> the interface
+   * @param <R> the task's result
+   * @return the step
+   * @deprecated Use {@link #callTask}, the name that a turn has too. It begins the same step, also for open runs.
+   */
+  @Deprecated
   <S, R> UndoableStep<S, R> task(String name, Class<S> tasks, Function<S, Future<R>> call);
 
   /**
-   * Begins a task whose method has a plain result, and may block; otherwise as {@link #task}.
+   * Begins a task whose method has a plain result, and may block; otherwise as {@link #callTask}.
    *
    * @param name the step's name
    * @param tasks an interface that the nodes have registered
@@ -62,7 +79,7 @@ public sealed interface Flow permits Replay {
   <S, R> UndoableStep<S, R> callBlockingTask(String name, Class<S> tasks, BlockingCall<S, R> call);
 
   /**
-   * Begins a task whose method is {@code void}, and may block; otherwise as {@link #task}.
+   * Begins a task whose method is {@code void}, and may block; otherwise as {@link #callTask}.
    *
    * @param name the step's name
    * @param tasks an interface that the nodes have registered
@@ -79,13 +96,42 @@ public sealed interface Flow permits Replay {
    * @param service the interface of the receiver's service
    * @param partition the receiver
    * @param call calls exactly one method of its argument, which is not {@link io.borough.Shared}, and returns that
-   *     method's future. {@link io.borough.ServiceCall#plain} and {@link io.borough.ServiceCall#plainVoid} adapt a
-   *     method without one
+   *     method's future. A method without one takes {@link #callPlain} or {@link #callVoid}
    * @param <S> the interface
    * @param <R> the method's result
    * @return the step
    */
   <S, R> UndoableStep<S, R> call(String name, Class<S> service, String partition, Function<S, Future<R>> call);
+
+  /**
+   * Begins a call of a method that returns a plain result; otherwise as {@link #call}.
+   *
+   * @param name the step's name
+   * @param service the interface of the receiver's service
+   * @param partition the receiver
+   * @param call calls exactly one method of its argument, and returns that method's result as it is
+   * @param <S> the interface
+   * @param <R> the method's result
+   * @return the step
+   */
+  default <S, R> UndoableStep<S, R> callPlain(String name, Class<S> service, String partition,
+      BlockingCall<S, R> call) {
+    return call(name, service, partition, ServiceCall.plain(call));
+  }
+
+  /**
+   * Begins a call of a {@code void} method; otherwise as {@link #call}.
+   *
+   * @param name the step's name
+   * @param service the interface of the receiver's service
+   * @param partition the receiver
+   * @param call calls exactly one method of its argument
+   * @param <S> the interface
+   * @return the step
+   */
+  default <S> UndoableStep<S, Void> callVoid(String name, Class<S> service, String partition, BlockingRun<S> call) {
+    return call(name, service, partition, ServiceCall.plainVoid(call));
+  }
 
   /**
    * Starts a run of a workflow as a step, which ends with that child's result or failure. When this run stops, it

@@ -337,6 +337,7 @@ final class Replay<I, R> implements Flow {
   }
 
   @Override
+  @Deprecated
   public <S, T> UndoableStep<S, T> task(String name, Class<S> tasks, Function<S, Future<T>> function) {
     ServiceCall<T> call = record(name, tasks, function);
     if (!call.returnsFuture()) {

@@ -57,7 +57,7 @@ import java.util.function.Supplier;
  *     flow.call("reserve", Stock.class, "stock/" + order.product(), stock -> stock.reserve(order.count()))
  *         .undo(stock -> stock.add(order.count())).await();
  *     flow.signal(APPROVAL).await();
- *     return flow.task("pay", Payments.class, bank -> bank.charge(order.card(), order.cents())).await();
+ *     return flow.callTask("pay", Payments.class, bank -> bank.charge(order.card(), order.cents())).await();
  *   }
  *
  *   public Future<Void> approve(Approval approval) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Releases change the types and interfaces of steps that an open run has finished. */
 @NodeTest
 @BoroughTest(perTest = true, strict = true, callSeconds = 60, timeoutSeconds = 180)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class ChangedTypesTest {
   private static final Duration DAY = Duration.ofDays(1);
 

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.TestInfo;
 /** Runs that give up, have children, continue, and take an operator's orders, on a node in the strict mode. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class ComposedRunsTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration DEADLINE = Duration.ofDays(1);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Continues runs that another process has begun. The order of {@link Map#copyOf} changes with each process. */
 @ProcessTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class HashOrderTest {
   private static final int MOST_PEOPLE = 12; // two processes do not agree on the orders of all sizes up to this
   private static final WorkflowDeclaration<Payroll, Void> PAYROLL =

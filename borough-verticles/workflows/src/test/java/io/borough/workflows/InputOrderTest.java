@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** A process reads the input's map in another order, and the steps of the loop over it do not have the map's keys. */
 @UnitTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class InputOrderTest {
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
   private static final Map<String, Long> DAYS = Map.of("ann", 1L, "bob", 30L, "cat", 90L);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A run begins anew, as after a restore, and its loop has the items only within longer texts or as keys of maps. */
 @UnitTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class MentionedItemsTest {
   private static final Run.Moment NOW = new Run.Moment(Instant.EPOCH, 1, RunRow.LEVEL_13, step -> { });
   private static final Signal<Payroll> APPROVED = Signal.of("approved", Payroll.class);

@@ -38,7 +38,7 @@ class NamedRunsTest {
   }
 
   private static Step<String> pay(Flow flow, String person) {
-    return flow.task("pay-" + person, Bank.class, bank -> bank.pay(person, 5)).undo(Bank::refund);
+    return flow.callTask("pay-" + person, Bank.class, bank -> bank.pay(person, 5)).undo(Bank::refund);
   }
 
   private static WorkflowDeclaration<String, String> payroll(String... persons) {
@@ -141,7 +141,7 @@ class NamedRunsTest {
     AtomicInteger chance = new AtomicInteger();
     RunInMemory memory = new RunInMemory(named((flow, input) -> {
       String reference = "r" + chance.incrementAndGet();
-      return flow.task("pay", Bank.class, bank -> bank.pay(reference, 5)).giveUpAfter(Duration.ofHours(1))
+      return flow.callTask("pay", Bank.class, bank -> bank.pay(reference, 5)).giveUpAfter(Duration.ofHours(1))
           .undo(bank -> bank.refund(reference)).await();
     }));
 
@@ -156,7 +156,7 @@ class NamedRunsTest {
   @Test
   void anUncertainStepThatTheMethodNoLongerReachesIsSettledAndUndone() {
     RunInMemory memory = new RunInMemory(named((flow, input) ->
-        flow.task("pay", Bank.class, bank -> bank.pay("ann", 5)).undo(bank -> bank.refund("ann")).await()));
+        flow.callTask("pay", Bank.class, bank -> bank.pay("ann", 5)).undo(bank -> bank.refund("ann")).await()));
     memory.underWay.clear();
     memory.load(named(BROKEN));
     StepRow payment = memory.run.step(1);
@@ -174,7 +174,7 @@ class NamedRunsTest {
   @Test
   void anUndoThatAReleaseHasAddedRuns() {
     RunInMemory memory = new RunInMemory(named((flow, input) -> {
-      flow.task("pay-ann", Bank.class, bank -> bank.pay("ann", 5)).await();
+      flow.callTask("pay-ann", Bank.class, bank -> bank.pay("ann", 5)).await();
       return flow.signal(NOTE).await();
     }));
     succeed(memory, 1);
@@ -187,7 +187,8 @@ class NamedRunsTest {
 
   @Test
   void aTaskThatMayGiveUpDoesNotBeginWithAnUndoThatNeedsItsResult() {
-    RunInMemory memory = new RunInMemory(named((flow, input) -> flow.task("pay", Bank.class, bank -> bank.pay("ann", 5))
+    RunInMemory memory = new RunInMemory(named((flow, input) -> flow
+        .callTask("pay", Bank.class, bank -> bank.pay("ann", 5))
         .giveUpAfter(Duration.ofHours(1)).undo(Bank::refund).await()));
 
     assertThat(memory.run.row.blockedBy.message()).contains("its undo must not take one");
@@ -211,7 +212,7 @@ class NamedRunsTest {
   @Test
   void aRepeatedNameBlocksBeforeAnyOfItsStepsBeginsAndShowsTheRemedy() {
     RunInMemory memory = new RunInMemory(named((flow, input) -> {
-      List.of("ann", "bob").forEach(person -> flow.task("pay", Bank.class, bank -> bank.pay(person, 5)));
+      List.of("ann", "bob").forEach(person -> flow.callTask("pay", Bank.class, bank -> bank.pay(person, 5)));
       return "paid";
     }));
 
@@ -240,7 +241,7 @@ class NamedRunsTest {
     RunInMemory memory = new RunInMemory(payroll("ann"));
     succeed(memory, 1);
 
-    memory.load(named((flow, input) -> flow.task("pay-ann", Bank.class, bank -> bank.pay("ann", 6)).await()));
+    memory.load(named((flow, input) -> flow.callTask("pay-ann", Bank.class, bank -> bank.pay("ann", 6)).await()));
     memory.signal("go");
     assertThat(memory.run.row.blockedBy.message()).contains("other arguments");
     memory.load(payroll("ann"));
@@ -287,7 +288,7 @@ class NamedRunsTest {
     String large = "x".repeat(60_000);
     RunInMemory memory = new RunInMemory(named((flow, input) -> {
       for (int i = 0; i < 30; i++) {
-        flow.task("pay-" + i, Bank.class, bank -> bank.pay("ann", 5)).undo(bank -> bank.refund(large)).await();
+        flow.callTask("pay-" + i, Bank.class, bank -> bank.pay("ann", 5)).undo(bank -> bank.refund(large)).await();
       }
       return "paid";
     }));
@@ -306,7 +307,7 @@ class NamedRunsTest {
   @Test
   void aRunThatHasBegunUnderTheDeprecatedRulesKeepsThem() {
     BiFunction<Flow, String, String> repeating = (flow, input) -> {
-      List.of("ann", "bob").forEach(person -> flow.task("pay", Bank.class, bank -> bank.pay(person, 5)).await());
+      List.of("ann", "bob").forEach(person -> flow.callTask("pay", Bank.class, bank -> bank.pay(person, 5)).await());
       return "paid";
     };
     RunInMemory memory = new RunInMemory(repeating);

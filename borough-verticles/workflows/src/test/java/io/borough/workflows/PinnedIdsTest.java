@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  */
 @NodeTest
 @BoroughTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class PinnedIdsTest {
   private static final Signal<String> PAYEE = Signal.of("payee", String.class);
   private static final Map<String, List<String>> IDS = new ConcurrentHashMap<>(); // by the partition of the first run

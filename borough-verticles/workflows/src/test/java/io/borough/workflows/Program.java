@@ -27,7 +27,7 @@ record Program(List<Statement> statements) implements BiFunction<Flow, String, S
   record Effect(String name, boolean isTask, boolean awaits) implements Statement {
     @Override
     public void run(Flow flow, List<Step<?>> unawaited) {
-      UndoableStep<Worker, String> step = isTask ? flow.task(name, Worker.class, worker -> worker.work(name))
+      UndoableStep<Worker, String> step = isTask ? flow.callTask(name, Worker.class, worker -> worker.work(name))
           : flow.call(name, Worker.class, "worker/1", worker -> worker.work(name));
       if (name.startsWith(UNDOABLE)) {
         step.undo((worker, result) -> worker.revert(result));

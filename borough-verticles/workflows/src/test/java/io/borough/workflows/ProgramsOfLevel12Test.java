@@ -19,7 +19,8 @@ class ProgramsOfLevel12Test {
   private static BiFunction<Flow, String, String> sideBySide(List<Integer> amounts) {
     return (flow, input) -> {
       List<Step<String>> payments = amounts.stream()
-          .<Step<String>>map(cents -> flow.task("pay", Program.Worker.class, bank -> bank.work("" + cents))).toList();
+          .<Step<String>>map(cents -> flow.callTask("pay", Program.Worker.class, bank -> bank.work("" + cents)))
+          .toList();
       flow.awaitAll(payments);
       flow.signal(NOTE).await();
       return IntStream.range(0, amounts.size())
@@ -30,8 +31,8 @@ class ProgramsOfLevel12Test {
 
   private static BiFunction<Flow, String, String> reminders(String text) {
     return (flow, input) -> {
-      flow.task("remind", Program.Worker.class, mail -> mail.work(text + " once")).await();
-      flow.task("remind", Program.Worker.class, mail -> mail.work(text + " twice")).await();
+      flow.callTask("remind", Program.Worker.class, mail -> mail.work(text + " once")).await();
+      flow.callTask("remind", Program.Worker.class, mail -> mail.work(text + " twice")).await();
       return flow.signal(NOTE).await();
     };
   }

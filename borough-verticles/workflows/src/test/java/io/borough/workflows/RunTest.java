@@ -232,7 +232,7 @@ class RunTest {
   }
 
   private static UndoableStep<Worker, String> work(Flow flow, String argument) {
-    return flow.task("work", Worker.class, worker -> worker.work(argument));
+    return flow.callTask("work", Worker.class, worker -> worker.work(argument));
   }
 
   /** Runs a method that begins with one undoable step, which succeeds. */
@@ -315,7 +315,7 @@ class RunTest {
   @Test
   void aTaskWithoutAFutureIsBegunOnlyAsABlockingOne() {
     assertBlocksAndCanBeUndone("FAULTY_CODE",
-        flow -> flow.task("print", Printer.class, ServiceCall.plain(Printer::print)));
+        flow -> flow.callTask("print", Printer.class, ServiceCall.plain(Printer::print)));
   }
 
   @Test

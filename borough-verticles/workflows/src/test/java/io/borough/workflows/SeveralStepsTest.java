@@ -22,7 +22,7 @@ class SeveralStepsTest {
   }
 
   private static UndoableStep<Provider, String> task(Flow flow, String what) {
-    return flow.task(what, Provider.class, provider -> provider.perform(what));
+    return flow.callTask(what, Provider.class, provider -> provider.perform(what));
   }
 
   private static List<String> open(RunInMemory memory) {

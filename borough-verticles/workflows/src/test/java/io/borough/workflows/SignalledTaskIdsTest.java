@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** A run begins anew, as after a restore, and makes a payment for each signal. */
 @UnitTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class SignalledTaskIdsTest {
   private static final Run.Moment NOW = new Run.Moment(Instant.EPOCH, 1, RunRow.LEVEL_13, step -> { });
   private static final Payroll NOBODY = new Payroll(Map.of());

@@ -122,19 +122,20 @@ class StepIdentityTest {
   }
 
   private UndoableStep<Bank, String> pay(Flow flow, String name) {
-    return flow.task("pay", Bank.class, bank -> bank.pay(name, fee));
+    return flow.callTask("pay", Bank.class, bank -> bank.pay(name, fee));
   }
 
   private static void mail(Flow flow, String text) {
-    flow.task("mail", Bank.class, bank -> bank.mail(text)).await();
+    flow.callTask("mail", Bank.class, bank -> bank.mail(text)).await();
   }
 
   @Test
   void aStepAndItsUndoHaveTheirArgumentsAsTheyWereAtTheirCalls() {
-    start(1, flow -> flow.task("mail", Bank.class, bank -> bank.mailAll(names)).undo(bank -> bank.owed(names)).await());
+    start(1, flow -> flow.callTask("mail", Bank.class, bank -> bank.mailAll(names)).undo(bank -> bank.owed(names))
+        .await());
     StepRow unchanged = memory.begun.get(0).row();
 
-    start(1, flow -> flow.task("mail", Bank.class, bank -> {
+    start(1, flow -> flow.callTask("mail", Bank.class, bank -> {
       List<String> batch = new ArrayList<>(names);
       Future<String> sent = bank.mailAll(batch);
       batch.clear();
@@ -156,8 +157,8 @@ class StepIdentityTest {
   void aStepIsAlsoKnownByTheArgumentsThatItsFunctionHasChangedAfterTheCall() {
     for (int done = 0; done < 3; done++) {
       start(done, flow -> names.forEach(name ->
-          flow.task("mail", Bank.class, bank -> bank.mailAll(List.of(name, "sent"))).await()));
-      use(flow -> names.forEach(name -> flow.task("mail", Bank.class, bank -> {
+          flow.callTask("mail", Bank.class, bank -> bank.mailAll(List.of(name, "sent"))).await()));
+      use(flow -> names.forEach(name -> flow.callTask("mail", Bank.class, bank -> {
         List<String> batch = new ArrayList<>(List.of(name));
         Future<String> sent = bank.mailAll(batch);
         batch.add("sent");
@@ -232,7 +233,7 @@ class StepIdentityTest {
   private void payByNumber(Flow flow) {
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);
-      flow.task("pay-" + i, Bank.class, bank -> bank.pay(name, fee)).await();
+      flow.callTask("pay-" + i, Bank.class, bank -> bank.pay(name, fee)).await();
     }
   }
 
@@ -259,14 +260,14 @@ class StepIdentityTest {
   @Test
   void aListInAnotherOrderBlocksTheRunIfItsResultIsAListToo() {
     names = new ArrayList<>(IntStream.range(0, 50).mapToObj(i -> "p" + i).toList());
-    start(0, flow -> flow.task("owed", Bank.class, bank -> bank.owed(names)).await());
+    start(0, flow -> flow.callTask("owed", Bank.class, bank -> bank.owed(names)).await());
     Collections.reverse(names);
     memory.load(method);
     memory.succeedWithJson(memory.underWay.get(0), Buffer.buffer("[1,2]"));
     assertThat(memory.state()).isEqualTo(BLOCKED);
     assertThat(cancel()).isEqualTo(CANCELLED);
 
-    start(0, flow -> flow.task("mail", Bank.class, bank -> bank.mailAll(names)).await());
+    start(0, flow -> flow.callTask("mail", Bank.class, bank -> bank.mailAll(names)).await());
     Collections.reverse(names);
     assertThat(finish()).isEqualTo(SUCCEEDED);
   }
@@ -310,7 +311,7 @@ class StepIdentityTest {
     start(0, flow -> {
       long cents = fee;
       fee = 14;
-      flow.task("pay", Bank.class, bank -> bank.pay("14", cents)).undo(bank -> bank.refund("14", cents)).await();
+      flow.callTask("pay", Bank.class, bank -> bank.pay("14", cents)).undo(bank -> bank.refund("14", cents)).await();
     });
 
     assertThat(cancel()).isEqualTo(CANCELLED);
@@ -349,7 +350,7 @@ class StepIdentityTest {
   @Test
   void aLoopThatNamesItsStepsOrReceiversAfterItsItemsCanBeCancelledInAnotherOrder() {
     start(2, flow -> names.forEach(name -> {
-      flow.task("pay-" + name, Bank.class, bank -> bank.pay(name, fee))
+      flow.callTask("pay-" + name, Bank.class, bank -> bank.pay(name, fee))
           .undo((bank, receipt) -> bank.refund(receipt, fee)).await();
       flow.sleep("after-" + name, Duration.ZERO).await();
     }));
@@ -410,7 +411,7 @@ class StepIdentityTest {
   @Test
   void anotherItemInTheFirstRoundOfALoopBeginsNoStep() {
     start(0, flow -> {
-      flow.task("wages", Bank.class, Bank::wages).await();
+      flow.callTask("wages", Bank.class, Bank::wages).await();
       names.forEach(name -> mail(flow, name + " has " + pay(flow, name).await()));
     });
     memory.succeedWithJson(memory.underWay.get(0), Buffer.buffer("{\"ann\":1,\"bob\":1,\"cat\":1}"));
@@ -451,7 +452,7 @@ class StepIdentityTest {
       }
       Set<Booking> credits = new LinkedHashSet<>(names.stream().map(Credit::new).toList());
       Batch batch = new Batch(List.of(credits), map, same.values(), json);
-      flow.task("book", Bank.class, bank -> bank.book(batch, null, null)).await();
+      flow.callTask("book", Bank.class, bank -> bank.book(batch, null, null)).await();
     });
 
     assertThat(finish()).isEqualTo(SUCCEEDED);
@@ -469,23 +470,23 @@ class StepIdentityTest {
 
   @Test
   void theOrderOfAListAnElementsTypeAndAKeyWithoutAnAmountCount() {
-    startTwoBookings(flow -> flow.task("book", Bank.class,
+    startTwoBookings(flow -> flow.callTask("book", Bank.class,
         bank -> bank.book(null, names.stream().<Booking>map(Credit::new).toList(), null)).await());
     assertThat(finish()).isEqualTo(BLOCKED);
-    startTwoBookings(flow -> flow.task("book", Bank.class,
+    startTwoBookings(flow -> flow.callTask("book", Bank.class,
         bank -> bank.book(null, List.of(names.get(0).equals("ann") ? new Credit("") : new Debit("")), null)).await());
     assertThat(finish()).isEqualTo(BLOCKED);
     startTwoBookings(flow ->
-        flow.task("book", Bank.class, bank -> bank.book(null, null, Map.of(names.get(0), 0L))).await());
+        flow.callTask("book", Bank.class, bank -> bank.book(null, null, Map.of(names.get(0), 0L))).await());
     assertThat(finish()).isEqualTo(BLOCKED);
   }
 
   @Test
   void anArgumentMayGainFieldsWithoutValuesAndWiderNumbers() {
     start(2, flow -> names.forEach(name ->
-        flow.task("place", Bank.class, bank -> bank.place(new Order(name, fee))).await()));
+        flow.callTask("place", Bank.class, bank -> bank.place(new Order(name, fee))).await()));
     use(flow -> names.forEach(name ->
-        flow.task("place", Grown.Bank.class, bank -> bank.place(new Grown.Order(null, fee, 0, name))).await()));
+        flow.callTask("place", Grown.Bank.class, bank -> bank.place(new Grown.Order(null, fee, 0, name))).await()));
 
     assertThat(finish()).isEqualTo(SUCCEEDED);
   }
@@ -521,9 +522,9 @@ class StepIdentityTest {
 
   @Test
   void aStoredUndoIsNotMadeWithALostField() {
-    start(1, flow -> flow.task("place", Bank.class, bank -> bank.place(new Order("ann", fee)))
+    start(1, flow -> flow.callTask("place", Bank.class, bank -> bank.place(new Order("ann", fee)))
         .undo(bank -> bank.place(new Order("ann", -fee))).await());
-    use(flow -> flow.task("place", Renamed.Bank.class, bank -> bank.place(new Renamed.Order("ann", fee)))
+    use(flow -> flow.callTask("place", Renamed.Bank.class, bank -> bank.place(new Renamed.Order("ann", fee)))
         .undo(bank -> bank.place(new Renamed.Order("ann", -fee))).await());
     fee = 1_700;
     assertThat(cancel()).isEqualTo(BLOCKED);

@@ -20,7 +20,7 @@ class UnreadSignalsTest {
   }
 
   private static void work(Flow flow, String name) {
-    flow.task(name, Program.Worker.class, worker -> worker.work(name)).await();
+    flow.callTask(name, Program.Worker.class, worker -> worker.work(name)).await();
   }
 
   /** Races two waits that have begun before a task, and returns the winner's signal. */

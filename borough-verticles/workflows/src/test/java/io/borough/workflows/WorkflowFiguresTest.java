@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NodeTest
 @LongTest
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class WorkflowFiguresTest {
   private static final int ENTRIES = Integer.getInteger("borough.entries", 5_000_000);
   private static final int ROUNDS = Integer.getInteger("borough.rounds", 5);

@@ -1,7 +1,5 @@
 package io.borough.workflows;
 
-import static io.borough.ServiceCall.plain;
-import static io.borough.ServiceCall.plainVoid;
 import static io.borough.workflows.WorkflowState.BLOCKED;
 import static io.borough.workflows.WorkflowState.CANCELLED;
 import static io.borough.workflows.WorkflowState.FAILED;
@@ -51,7 +49,7 @@ import org.junit.jupiter.api.TestInfo;
 /** Runs on a node. The strict mode rebuilds the actor before each turn, so every event also meets the stored form. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class WorkflowsTest {
   private static final int IN_STOCK = 10;
   private static final long SMALL = 500;
@@ -275,9 +273,8 @@ class WorkflowsTest {
     }
 
     static String run(Flow flow, String card) {
-      flow.call("add", Seats.class, "seats/" + card, plainVoid(seats -> seats.add(1)))
-          .undo(seats -> seats.take(1)).await();
-      int free = flow.call("take", Seats.class, "seats/" + card, plain(seats -> seats.take(3)))
+      flow.callVoid("add", Seats.class, "seats/" + card, seats -> seats.add(1)).undo(seats -> seats.take(1)).await();
+      int free = flow.callPlain("take", Seats.class, "seats/" + card, seats -> seats.take(3))
           .undo(seats -> seats.add(3)).await();
       long booking = flow.callBlockingTask("book", Desk.class, desk -> desk.book(card))
           .undo((desk, booked) -> desk.release(card, booked)).await();

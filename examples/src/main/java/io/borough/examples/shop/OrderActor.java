@@ -29,7 +29,7 @@ public final class OrderActor extends WorkflowActor<Order.Purchase, Receipt> imp
       return payWithoutReference(flow, order);
     }
     String reference = flow.id();
-    return flow.task("pay", Payments.class, bank -> bank.charge(order.card(), order.cents(), reference))
+    return flow.callTask("pay", Payments.class, bank -> bank.charge(order.card(), order.cents(), reference))
         .giveUpAfter(Duration.ofMinutes(10)).undo(bank -> bank.cancel(reference)).await();
   }
   // end
@@ -44,7 +44,7 @@ public final class OrderActor extends WorkflowActor<Order.Purchase, Receipt> imp
 
   /** Only its receipt finds such a charge, so the step cannot give up. */
   private static Receipt payWithoutReference(Flow flow, Purchase order) {
-    return flow.task("pay", Payments.class, bank -> bank.charge(order.card(), order.cents()))
+    return flow.callTask("pay", Payments.class, bank -> bank.charge(order.card(), order.cents()))
         .undo((bank, receipt) -> bank.refund(receipt)).await();
   }
 

@@ -32,12 +32,12 @@ public final class DeliveryActor extends WorkflowActor<Parcel, Receipt> implemen
   }
 
   private static Receipt run(Flow flow, Parcel parcel) {
-    String collecting = flow.task("collect", Courier.class, Courier::user).await();
+    String collecting = flow.callTask("collect", Courier.class, Courier::user).await();
     String storing = flow.call("store", Delivery.class, "delivery/depot", Delivery::user).await();
     flow.sleep("rest", Duration.ofMillis(1)).await();
-    String carrying = flow.task("carry", Courier.class, Courier::user).await();
+    String carrying = flow.callTask("carry", Courier.class, Courier::user).await();
     String signature = flow.signal(SIGNATURE).await();
-    String handing = flow.task("hand over", Courier.class, Courier::user).await();
+    String handing = flow.callTask("hand over", Courier.class, Courier::user).await();
     return new Receipt(parcel, signature, List.of(collecting, storing, carrying, handing));
   }
 

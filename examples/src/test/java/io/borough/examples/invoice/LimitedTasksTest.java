@@ -51,7 +51,7 @@ class LimitedTasksTest {
   private static final WorkflowDeclaration<String, String> MAILING = WorkflowDeclaration.named(String.class,
       String.class, (flow, address) -> address.isEmpty()
           ? flow.callBlockingTask("print", Printer.class, Printer::print).await()
-          : flow.task("send", Post.class, post -> post.send(address)).await());
+          : flow.callTask("send", Post.class, post -> post.send(address)).await());
 
   private record Response(int statusCode, String... retryAfter) {
     HttpHeaders headers() {

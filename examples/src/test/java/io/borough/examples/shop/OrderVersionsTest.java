@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** The shop takes over the open orders of its first version, whose charges have no reference. */
 @NodeTest
 @BoroughTest(callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class OrderVersionsTest {
   private final Vertx ofProvider = Vertx.vertx();
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the steps of docs/operating/upgrading.md by which a workflow with open runs changes to named steps. */
 @NodeTest
 @BoroughTest(nodes = 1, strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class ChangeToNamedTest {
   // snippet: change-to-named
   static final WorkflowDeclaration<Staff, Void> PAYROLL =

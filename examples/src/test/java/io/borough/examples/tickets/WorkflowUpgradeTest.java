@@ -49,10 +49,10 @@ class WorkflowUpgradeTest {
 
   static Void deliver(Flow flow, String buyer) {
     if (flow.version() >= 2) {
-      flow.task("confirm", Mail.class, mail -> mail.send(buyer, "thanks")).await();
+      flow.callTask("confirm", Mail.class, mail -> mail.send(buyer, "thanks")).await();
     }
     flow.sleep("cool-off", Duration.ofHours(1)).await();
-    return flow.task("send", Mail.class, mail -> mail.send(buyer, "ticket")).await();
+    return flow.callTask("send", Mail.class, mail -> mail.send(buyer, "ticket")).await();
   }
   // end
 
@@ -70,7 +70,7 @@ class WorkflowUpgradeTest {
 
   private static Void first(Flow flow, String buyer) {
     flow.sleep("cool-off", Duration.ofHours(1)).await();
-    return flow.task("send", Mail.class, mail -> mail.send(buyer, "ticket")).await();
+    return flow.callTask("send", Mail.class, mail -> mail.send(buyer, "ticket")).await();
   }
 
   /** Its input chooses from where a step's argument or duration comes. */
@@ -84,7 +84,7 @@ class WorkflowUpgradeTest {
       case "slow" -> source;
       default -> flow.now() + flow.id();
     };
-    return flow.task("send", Mail.class, mail -> mail.send("nobody", text)).await();
+    return flow.callTask("send", Mail.class, mail -> mail.send("nobody", text)).await();
   }
 
   @Configure
@@ -121,7 +121,7 @@ class WorkflowUpgradeTest {
     borough.service(Delivery.class, "delivery/1").start("ada").await();
     command(cluster, "export", "delivery/1", folder.resolve("open.jsonl").toString());
     WorkflowDeclaration<String, Void> forgetful = WorkflowDeclaration.named(String.class, Void.class, (flow, buyer) -> {
-      flow.task("confirm", Mail.class, mail -> mail.send(buyer, "thanks")).await();
+      flow.callTask("confirm", Mail.class, mail -> mail.send(buyer, "thanks")).await();
       return first(flow, buyer);
     });
     assertThatThrownBy(() -> Workflows.assertReplays(forgetful, folder))

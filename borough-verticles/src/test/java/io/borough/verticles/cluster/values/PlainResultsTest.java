@@ -212,8 +212,8 @@ public class PlainResultsTest {
 
     @Override
     public void start(String other) {
-      turn().ask(Till.class, other, plain(till -> till.add(100))).onSuccess(Till.class, Till::note);
-      turn().ask(Till.class, other, plainVoid(till -> till.note(1))).onSuccess(Till.class, till -> till.add(20));
+      turn().askPlain(Till.class, other, till -> till.add(100)).onSuccess(Till.class, Till::note);
+      turn().askVoid(Till.class, other, till -> till.note(1)).onSuccess(Till.class, till -> till.add(20));
       turn().setTimer("later", Duration.ofMillis(1), Till.class, till -> till.note(3));
     }
 

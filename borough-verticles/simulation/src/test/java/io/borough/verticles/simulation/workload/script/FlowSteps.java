@@ -62,14 +62,14 @@ final class FlowSteps implements Steps {
     if (script.paysFee()) {
       int amount = script.runsNamed() ? logIn().rates().get(1) : release.fee();
       Booking fee = new Booking(script.number(), Booking.FEE, "", amount, false);
-      flow.task("fee", Books.class, books -> books.book(fee, null)).undo(books -> books.reverse(fee, fee.receipt()))
+      flow.callTask("fee", Books.class, books -> books.book(fee, null)).undo(books -> books.reverse(fee, fee.receipt()))
           .await();
     }
     return Interpreter.run(script, this);
   }
 
   private Session logIn() {
-    Session session = flow.task(withRound("login"), Logins.class, Logins::logIn).await();
+    Session session = flow.callTask(withRound("login"), Logins.class, Logins::logIn).await();
     login = session.token();
     return session;
   }
@@ -101,7 +101,8 @@ final class FlowSteps implements Steps {
     Signal<Integer> signal = SIGNALS.get(action.variant());
     Duration moment = Duration.ofMillis(action.id() % 200);
     return switch (action.kind()) {
-      case TASK -> withUndo(flow.task(name, Books.class, books -> books.book(booking, token)), action, booking)::await;
+      case TASK ->
+          withUndo(flow.callTask(name, Books.class, books -> books.book(booking, token)), action, booking)::await;
       case CALL -> withUndo(flow.call(name, Ledger.class, LedgerActor.ALL.get(action.variant()),
           ledger -> ledger.book(booking, token)), action, booking)::await;
       case SLEEP -> awaiting(flow.sleep(name, moment), nothing -> 0);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Counts all records of the data shards after work has finished. */
 @NodeTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class SimulatedFinishedWorkTest {
   private static final Duration SWEEPS = Duration.ofSeconds(40); // three rounds of each shard
   private static final Duration YEAR = Duration.ofDays(365);

@@ -60,7 +60,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Open runs of a workflow meet other code, a restore, a split, an erasure and a rewind. */
 @NodeTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class SimulatedOpenRunsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final Signal<String> APPROVAL = Signal.of("approval", String.class);

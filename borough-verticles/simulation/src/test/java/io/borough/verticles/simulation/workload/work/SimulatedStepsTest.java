@@ -55,7 +55,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The steps of a run lose their tasks, messages and timers, or come again with other arguments. */
 @NodeTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class SimulatedStepsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration DEADLINE = Duration.ofSeconds(8);

@@ -43,7 +43,7 @@ final class CheckoutActor extends WorkflowActor<Order, String> implements Checko
       throw new HandlerException(403, REJECTED, "the order is not approved");
     }
     String token = named ? "token-" + flow.now().hashCode() : null;
-    String receipt = flow.task(Effect.PAY, Payments.class, bank -> bank.charge(flow.id(), order, token))
+    String receipt = flow.callTask(Effect.PAY, Payments.class, bank -> bank.charge(flow.id(), order, token))
         .undo((bank, charged) -> bank.refund(flow.id(), order, charged)).await();
     flow.sleep("pack", Duration.ofMillis(order.sleepMs())).await();
     flow.commit("packed");

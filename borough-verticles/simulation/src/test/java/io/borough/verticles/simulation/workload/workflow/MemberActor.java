@@ -92,7 +92,7 @@ final class MemberActor extends WorkflowActor<Member.Input, Member.Notes> implem
   }
 
   private static UndoableStep<Supplies, Void> task(Flow flow, Action action, String token) {
-    return flow.task(action.step(), Supplies.class, provider -> provider.supply(action, token));
+    return flow.callTask(action.step(), Supplies.class, provider -> provider.supply(action, token));
   }
 
   private static void race(Flow flow, Move move, List<Step<?>> steps, Notes notes) {

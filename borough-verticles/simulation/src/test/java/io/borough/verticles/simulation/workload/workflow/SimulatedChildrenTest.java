@@ -55,7 +55,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Children beside erasures, splits and restores, and the steps of feature level 13 in a cluster below that level. */
 @NodeTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class SimulatedChildrenTest {
   private static final Signal<String> GO = Signal.of("go", String.class);
   private static final List<String> PARTS = IntStream.range(0, 16).mapToObj(number -> "part" + number).toList();

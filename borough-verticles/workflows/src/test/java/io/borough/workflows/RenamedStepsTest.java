@@ -1,0 +1,67 @@
+package io.borough.workflows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.ServiceCall;
+import io.borough.testing.UnitTest;
+import io.vertx.core.Future;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A workflow may change to {@code callTask}, {@code callPlain} and {@code callVoid} while it has open runs. */
+@UnitTest
+class RenamedStepsTest {
+  interface Shop {
+    Future<String> pay(int cents);
+
+    Future<String> quote();
+
+    String reserve(String item);
+
+    void note(String text);
+  }
+
+  /** An overload of {@code call} for plain results would make its lambdas and method references ambiguous. */
+  @SuppressWarnings("deprecation") // Flow.task
+  private static String released(Flow flow, String item) {
+    String quote = flow.call("quote", Shop.class, "shop", Shop::quote).await();
+    String again = flow.call("again", Shop.class, "shop", shop -> shop.quote()).await();
+    String paid = flow.task("pay", Shop.class, shop -> shop.pay(5)).undo(shop -> shop.pay(-5)).await();
+    String held = flow.call("hold", Shop.class, "shop", ServiceCall.plain(shop -> shop.reserve(item))).await();
+    flow.call("note", Shop.class, "shop", ServiceCall.plainVoid(shop -> shop.note(held))).await();
+    return quote + again + paid + held;
+  }
+
+  private static String renamed(Flow flow, String item) {
+    String quote = flow.call("quote", Shop.class, "shop", Shop::quote).await();
+    String again = flow.call("again", Shop.class, "shop", shop -> shop.quote()).await();
+    String paid = flow.callTask("pay", Shop.class, shop -> shop.pay(5)).undo(shop -> shop.pay(-5)).await();
+    String held = flow.callPlain("hold", Shop.class, "shop", shop -> shop.reserve(item)).await();
+    flow.callVoid("note", Shop.class, "shop", shop -> shop.note(held)).await();
+    return quote + again + paid + held;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRunStoresTheSameBytesAtWhicheverStepItsCodeChanges(boolean isNamed) {
+    Function<BiFunction<Flow, String, String>, WorkflowDeclaration<String, String>> declare =
+        isNamed ? RunInMemory::named : RunInMemory::declare;
+    for (int change = 0; change < 5; change++) {
+      RunInMemory kept = new RunInMemory(declare.apply(RenamedStepsTest::released));
+      RunInMemory changed = new RunInMemory(declare.apply(RenamedStepsTest::released));
+      for (int step = 0; step < 5; step++) {
+        if (step == change) {
+          kept.load(declare.apply(RenamedStepsTest::released));
+          changed.load(declare.apply(RenamedStepsTest::renamed));
+        }
+        kept.succeed(kept.underWay.get(0));
+        changed.succeed(changed.underWay.get(0));
+        assertThat(changed.entries).as("step %d after a change at step %d", step, change).isEqualTo(kept.entries);
+      }
+      assertThat(changed.state()).isEqualTo(WorkflowState.SUCCEEDED);
+      assertThat(changed.begun).hasSameSizeAs(kept.begun);
+    }
+  }
+}
