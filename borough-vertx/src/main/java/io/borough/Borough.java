@@ -34,6 +34,9 @@ import java.util.function.Supplier;
 /**
  * A node: one process's part of a cluster. It holds replicas (role DATA) or only asks (role CLIENT).
  *
+ * <p>A Vert.x application starts its node by deploying a {@link BoroughVerticle}, and its verticles find that node by
+ * {@link #shared(Vertx)}. A program that starts the node in its {@code main} calls {@code create}.
+ *
  * <p>An application deploys its services on every data node, and calls them from any node. Here {@code Counter} is an
  * interface of the application, and {@code CounterActor} is a {@link ServiceActor} that implements it:
  *
@@ -82,54 +85,51 @@ public interface Borough {
   }
 
   /**
-   * Returns the one shared node of a Vert.x, so that every instance of a verticle may run the same code. The first call
-   * makes the node as {@link #create(Vertx, BoroughOptions)} does. Does no I/O.
-   *
-   * <ul>
-   *   <li>Every instance may call {@link #start(Supplier)}. The first call starts the node, and the others complete or
-   *       fail with that start.
-   *   <li>A deployment, or a call of {@link #turns} or {@link #task}, that repeats an earlier one gets its result and
-   *       changes nothing. It repeats it when it has the same pattern or name, equal options, and a supplier or
-   *       function of the same class, as lambdas have that stand at the same place in the source. So only the first
-   *       instance's lambda is used, by all threads. Any other deployment of a pattern that is taken fails with {@code
-   *       INVALID_ARGUMENT}.
-   *   <li>The node and its deployments belong to the Vert.x. They stay when a verticle is undeployed, and end when the
-   *       Vert.x is closed. {@link #stop()} stops the node for all instances, so a verticle does not call it.
-   * </ul>
+   * Returns the shared node of a Vert.x. The first call makes it as {@link #create(Vertx, BoroughOptions)} does, and it
+   * ends when the Vert.x is closed. Does no I/O.
    *
    * @param vertx the application's Vert.x
    * @param options the node's settings; copied
    * @return the same object at every call, also after it was stopped
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION} when the options differ from those of the first
    *     call, or do not fit each other; otherwise as {@link #create(Vertx, BoroughOptions)}
+   * @deprecated Deploy a {@link BoroughVerticle#BoroughVerticle(BoroughOptions) BoroughVerticle}, or call {@link
+   *     #create(Vertx, BoroughOptions)} in a {@code main}.
    */
+  @Deprecated
   static Borough shared(Vertx vertx, BoroughOptions options) {
     return SharedNode.of(vertx, options);
   }
 
   /**
-   * Returns the shared node as {@link #shared(Vertx, BoroughOptions)} does, with the options in an application's
-   * configuration: a verticle's {@code config()}, or what vertx-config retrieves.
-   *
-   * <p>The options are the fields of the object {@code borough}, then keys such as {@code borough.raft.fsync}, then
-   * keys such as {@code BOROUGH_RAFT_FSYNC}; the last one counts. All other keys are the application's. A configuration
-   * that has none of the three is itself read as the options, if it names any. Numbers and flags may be text, a text
-   * may be a whole number, and a list may be text with commas. A variable or a system property that names no option is
-   * logged as a warning.
+   * Returns the shared node as {@link #shared(Vertx, BoroughOptions)} does, with the options in a {@linkplain
+   * BoroughVerticle#BoroughVerticle() configuration}. One that names no option gives the defaults.
    *
    * @param vertx the application's Vert.x
    * @param config the configuration; not kept
    * @return the same object at every call
-   * @throws io.borough.error.RejectedException {@code INVALID_OPTION} also when an option is unknown, of another type
-   *     or out of range, or stands beside the other forms in a configuration without the object {@code borough}; the
-   *     message begins with its name
+   * @throws io.borough.error.RejectedException {@code INVALID_OPTION} also for a bad option in the configuration
+   * @deprecated Deploy a {@link BoroughVerticle} with that configuration.
    */
+  @Deprecated
   static Borough shared(Vertx vertx, JsonObject config) {
     return SharedNode.of(vertx, config);
   }
 
   /**
-   * Returns the shared node that {@link #shared(Vertx, BoroughOptions)} or a {@link BoroughVerticle} has made.
+   * Returns the one shared node of a Vert.x, which a {@link BoroughVerticle} runs. Every instance of a verticle may run
+   * the same code with it:
+   *
+   * <ul>
+   *   <li>The first call of {@link #start(Supplier)} starts the node, and the others complete or fail with that start.
+   *   <li>A deployment, or a call of {@link #turns} or {@link #task}, that repeats an earlier one gets its result and
+   *       changes nothing. It repeats it when it has the same pattern or name, equal options, and a supplier or
+   *       function of the same class, as lambdas have that stand at the same place in the source. So only the first
+   *       instance's lambda is used, by all threads. Any other deployment of a pattern that is taken fails with {@code
+   *       INVALID_ARGUMENT}.
+   *   <li>The node's deployments belong to the Vert.x, and stay when the verticle that has made them is undeployed.
+   *       {@link #stop()} stops the node for all instances, so a verticle does not call it.
+   * </ul>
    *
    * @param vertx the application's Vert.x
    * @return the node, which may not have started yet
@@ -231,7 +231,7 @@ public interface Borough {
    *
    * <p>After {@code Vertx.close()} this method has nothing left to do, and {@link #start()} fails with {@code
    * STOPPED}. {@link Vertx#undeploy} of the verticle that started the node does not stop the node, except for a {@link
-   * BoroughVerticle}. Unless the node is {@linkplain #shared(Vertx, BoroughOptions) shared} it undeploys the handlers
+   * BoroughVerticle}. Unless the node is {@linkplain #shared(Vertx) shared} it undeploys the handlers
    * that the verticle has deployed: stop the node before.
    *
    * <p>Open calls fail: reads with {@code STOPPED}, writes that were already sent with {@code CONNECTION_LOST}.
@@ -368,11 +368,15 @@ public interface Borough {
    *
    * @param handler the function; null to remove it
    * @return this
+   * @deprecated Deploy a {@link RequestVerticle} by {@code vertx.deployVerticle}, or by {@link #deploy} on a node that
+   *     has a Vert.x of its own.
    */
+  @Deprecated
   Borough requestHandler(Function<Request, Future<Payload>> handler);
 
   /**
-   * Deploys verticles that answer requests on this node. {@link Vertx#undeploy(String)} undeploys them.
+   * Deploys verticles that answer requests on this node, for a node that has a Vert.x of its own or shares one with
+   * other nodes. Otherwise use {@code vertx.deployVerticle}. {@link Vertx#undeploy(String)} undeploys them.
    *
    * <p>These handlers answer for the partitions that no pattern matches, unless they {@linkplain
    * RequestVerticle#RequestVerticle(String) have a pattern} themselves. Each such request goes to the least busy of
@@ -847,6 +851,8 @@ public interface Borough {
    *
    * <p>The address is on the bus of the calling verticle, and otherwise on this node's. It is closed when that verticle
    * is undeployed, and until then served whenever this node runs. Several instances, nodes and clients may expose it.
+   *
+   * <p>The address {@code borough.<clusterName>} of every data node is deprecated in favour of this method.
    *
    * @param address does not begin with {@code borough.}
    * @param pattern the beginning of names followed by {@code *}, or one name, which then needs no header

@@ -5,7 +5,6 @@ import io.borough.options.BoroughOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
 /**
@@ -30,9 +29,17 @@ public class BoroughVerticle extends VerticleBase {
   private final DeployedNode node;
 
   /**
-   * Creates a verticle that finds its options in {@link #config()}, as {@link Borough#shared(Vertx, JsonObject)} does.
-   * A configuration that has other keys and no option fails the deployment, because a key may be misspelled.
-   * An empty one gives the default options; {@link ConfiguredBoroughVerticle} refuses it.
+   * Creates a verticle that finds its options in {@link #config()}, which may be what vertx-config has retrieved.
+   *
+   * <p>The options are the fields of the object {@code borough}, then keys such as {@code borough.raft.fsync}, then
+   * keys such as {@code BOROUGH_RAFT_FSYNC}; the last one counts. All other keys are the application's. A configuration
+   * that has none of the three is itself read as the options. Numbers and flags may be text, a text may be a whole
+   * number, and a list may be text with commas. A variable or a system property that names no option is logged.
+   *
+   * <p>The deployment fails with {@code INVALID_OPTION} when an option is unknown, of another type or out of range, or
+   * stands beside the other forms without the object {@code borough}; the message begins with its name. So it does for
+   * a configuration that has other keys and no option, because a key may be misspelled. An empty one gives the default
+   * options; {@link ConfiguredBoroughVerticle} refuses it.
    */
   public BoroughVerticle() {
     this(null, false);

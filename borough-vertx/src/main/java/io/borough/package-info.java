@@ -1,9 +1,25 @@
 /**
  * Borough's API: durable objects, whose code runs next to their data.
  *
- * <p>Start reading at {@link Borough}, a node, and then at {@link ServiceActor}. A <i>service</i> is an interface of
- * the application with one durable object, an <i>actor</i>, behind each name. The actor keeps its state in the
- * <i>partition</i> of that name, and each call runs as a {@link Turn}. These are the package's types, by task:
+ * <p>A newcomer needs these twelve types:
+ *
+ * <ol>
+ *   <li>{@link BoroughVerticle} starts a node in a Vert.x application.
+ *   <li>{@link io.borough.options.BoroughOptions} holds the node's settings.
+ *   <li>{@link Borough} is the node, through which an application deploys and calls.
+ *   <li>{@link Partition} holds the replicated keys and values of one name.
+ *   <li>{@link RequestVerticle} is a <i>handler</i>, which answers requests on the node that leads their partition.
+ *   <li>{@link Request} is what a handler gets: a payload and its partition.
+ *   <li>{@link Payload} has the body, the headers and the streams of a request or a reply.
+ *   <li>{@link ServiceActor} implements a <i>service</i>: an interface of the application with one durable object, an
+ *       <i>actor</i>, behind each partition's name.
+ *   <li>{@link Value} is one durable value of an actor.
+ *   <li>{@link Table} holds the durable rows of an actor.
+ *   <li>{@link Turn} is one call of an actor, whose writes, timers, messages and tasks take effect together.
+ *   <li>{@link io.borough.error.HandlerException} is the refusal of a handler or an actor, which its caller gets.
+ * </ol>
+ *
+ * <p>These are all types of the package, by task:
  *
  * <dl>
  *   <dt>A node</dt>

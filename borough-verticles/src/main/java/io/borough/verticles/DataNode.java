@@ -407,6 +407,7 @@ final class DataNode extends AbstractNode {
   }
 
   @Override
+  @Deprecated
   public Borough requestHandler(Function<Request, Future<Payload>> handler) {
     handlers.setFunction(handler);
     return this;

@@ -60,6 +60,7 @@ public final class TrainingRun {
   private TrainingRun() {}
 
   /** Returns when the nodes have stopped, and their folder is deleted. Takes no arguments. */
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   public static void main(String... arguments) throws IOException, InterruptedException {
     if (arguments.length > 0) {
       throw new IllegalArgumentException("a training run takes no arguments");

@@ -73,6 +73,7 @@ class GivenTimeTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aDayOfTheLogExpiresValuesAndFiresTimersButEndsNoRequest() {
     Promise<Instant> fired = Promise.promise();
     node.turns("cart", turn -> {

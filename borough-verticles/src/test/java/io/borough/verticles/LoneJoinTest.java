@@ -207,6 +207,7 @@ class LoneJoinTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void afterAFailureTheNodeIsAsItWasAndNoWriteIsLost(Vertx vertx) {
     List<String> other = addressOf(started(Borough.create(options("other").setClusterName("other"))));
     Borough lone = started(Borough.create(vertx, options("kept")));

@@ -61,6 +61,7 @@ class OwnPartitionsTest {
   }
 
   @Deploy
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static Future<?> deploy(Borough node) {
     node.schedule("nightly", Cron.parse("0 3 * * *", ZoneOffset.UTC), new TaskOptions(),
         task -> Future.succeededFuture());

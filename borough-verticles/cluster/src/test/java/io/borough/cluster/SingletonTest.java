@@ -185,6 +185,7 @@ class SingletonTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Borough.shared with options
   void itMovesWhenTheVertxOfAMainVerticleWithTheSharedNodeIsClosed() {
     Vertx vertx = Vertx.vertx();
     BoroughOptions options = clientOptions();

@@ -96,6 +96,7 @@ class FaultsTest {
 
   /** A node that stopped gracefully would wait for this request, and its reply would arrive. */
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aCrashFinishesNoRequest() {
     Promise<Void> begun = Promise.promise();
     borough.requestHandler(request -> {

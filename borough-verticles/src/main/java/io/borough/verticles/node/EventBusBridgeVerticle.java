@@ -5,7 +5,7 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
 /**
- * Serves requests from the event bus, for verticles that do not use Borough's API.
+ * Serves the cluster's addresses on the event bus, which are deprecated in favour of exposed addresses.
  *
  * <p>The addresses are {@code borough.<clusterName>} and {@code borough.<clusterName>.<clusterId>}; the second one is
  * unique when two clusters have the same name. {@link NodeBus} serves them as it does the exposed addresses, which this

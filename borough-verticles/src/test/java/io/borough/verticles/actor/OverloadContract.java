@@ -100,6 +100,7 @@ abstract class OverloadContract {
     callNanos.addAndGet(waits().nanos() - sinceNanos);
   }
 
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   final void deploy(ActorOptions options) {
     waits().await(node().deployActor("actor/*", Actor::new, options));
     waits().await(node().deployActor("sender", Actor::new, options)); // on a context that is not overloaded

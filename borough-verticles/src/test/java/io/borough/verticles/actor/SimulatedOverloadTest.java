@@ -224,6 +224,7 @@ class SimulatedOverloadTest extends OverloadContract {
     private int free;
     private long uses;
 
+    @SuppressWarnings("deprecation") // Borough.requestHandler
     Pool(int size, int leastMs, int mostMs) {
       free = size;
       borough.requestHandler(request -> request.payload().<String>body().startsWith("poll ")
@@ -342,6 +343,7 @@ class SimulatedOverloadTest extends OverloadContract {
 
   /** Requests that have left the line get tasks of their own, which a request that arrives then must not pass. */
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aHandlerGetsTheRequestsThatHaveWaitedInTheirOrder() {
     List<Integer> handled = new ArrayList<>();
     AtomicInteger sent = new AtomicInteger();

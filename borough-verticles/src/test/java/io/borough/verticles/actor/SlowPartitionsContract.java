@@ -123,6 +123,7 @@ abstract class SlowPartitionsContract extends SlowPartitionsFixture {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void requestsThatAHandlerDoesNotAnswerLeaveRoomForOtherPartitions() {
     node().requestHandler(request -> request.partition().name().equals("unanswered")
         ? released.future().mapEmpty() : Future.succeededFuture());

@@ -71,6 +71,7 @@ class ApplicationBusTest {
   private final List<Runnable> undo = new ArrayList<>();
 
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start(@TempDir Path folder) {
     INSTANCES.addAll(List.of(clustered.start(), clustered.start(), clustered.start(), Vertx.vertx()));
     plainBus().addInboundInterceptor(SWALLOWS).addOutboundInterceptor(SWALLOWS);

@@ -90,6 +90,7 @@ class BlockingHandlersTest {
 
   /** Otherwise one slow handler takes away every shard that its node leads. */
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void theNodeServesReadsAndWritesWhileItsHandlerFunctionBlocks() throws InterruptedException {
     node.requestHandler(BlockingHandlersTest::serve);
     Future<Payload> reply = block();

@@ -58,6 +58,7 @@ class ClusterAddressTest {
   private static Vertx plainVertx;
 
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     cluster = new LocalCluster(folder).onDefaultTransport().withoutFailOver().withShards(1).start(3);
     cluster.nodes().forEach(node -> node.requestHandler(ClusterAddressTest::handle).turns("turn/*", turn -> {

@@ -59,6 +59,7 @@ class IdempotentSendsTest {
     }
   }
 
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   private void sendAcross(LocalCluster cluster, Consumer<Borough> interruption) {
     cluster.nodes().forEach(node -> node.requestHandler(request -> put(node, request)));
     Borough client = cluster.client();

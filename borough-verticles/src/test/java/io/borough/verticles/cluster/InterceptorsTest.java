@@ -132,6 +132,7 @@ class InterceptorsTest {
   }
 
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start(@TempDir Path folder) {
     cluster = new LocalCluster(folder).withShards(1);
     node = cluster.add(cluster.options(0).setHttpPort(0))

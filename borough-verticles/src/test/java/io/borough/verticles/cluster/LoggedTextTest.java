@@ -38,6 +38,7 @@ class LoggedTextTest {
   private static HttpApi http;
 
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start(@TempDir Path folder) {
     node = Borough.create(new BoroughOptions().setDataDir(folder.toString()).setHttpPort(0).setShards(1)
         .setTransport(Transport.SOCKETS));

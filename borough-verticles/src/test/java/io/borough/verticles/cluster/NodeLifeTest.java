@@ -96,6 +96,7 @@ class NodeLifeTest {
 
   /** Two empty nodes without a base, on two Vert.x of one cluster: the second finds the first through its Vert.x. */
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     first = vertx();
     founder = Borough.create(first, options("first")).requestHandler(NodeLifeTest::echo);

@@ -89,6 +89,7 @@ class OneNameTest {
 
   /** As when a node of another cluster comes to the port where this one's lost node is still looked for. */
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void twoClustersThatMeetMixNothingAndSaySo() throws Exception {
     Vertx elsewhere = Vertx.vertx();
     Borough stranger = Borough.create(elsewhere, options("b"));

@@ -127,6 +127,7 @@ class PlainVertxTest {
 
   /** Transport BUS leaves the folders that AUTO left in releases: no node has a port. */
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void foldersOfALocalBusOpenOnSocketsAndGrowAndANodeServesItsApplicationUntilTheEnd() {
     Vertx vertx = plain();
     List<Borough> former = List.of(Borough.create(vertx, options("a").setTransport(Transport.BUS)),

@@ -110,6 +110,7 @@ class RequestsTest {
   }
 
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     cluster.node(0).requestHandler(RequestsTest::serve);
     await(cluster.node(1).deploy(Handler::new, new DeploymentOptions().setInstances(2)));
@@ -210,6 +211,7 @@ class RequestsTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void requestsOverTheLimitHearOverloaded() {
     LocalCluster alone = new LocalCluster(folder.resolve("alone"));
     try {

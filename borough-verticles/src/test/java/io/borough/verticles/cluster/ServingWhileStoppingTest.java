@@ -36,6 +36,7 @@ class ServingWhileStoppingTest {
   private static final List<Application> APPLICATIONS = new ArrayList<>();
 
   private record Application(Vertx vertx, Borough node, BoroughOptions options) {
+    @SuppressWarnings("deprecation") // Borough.requestHandler
     static Application create(BoroughOptions options) {
       Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
       Borough node = Borough.create(vertx, options);

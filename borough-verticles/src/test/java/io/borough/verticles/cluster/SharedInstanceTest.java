@@ -80,6 +80,7 @@ class SharedInstanceTest {
 
   private static final class Main extends VerticleBase {
     @Override
+    @SuppressWarnings("deprecation") // Borough.shared with options
     public Future<?> start() {
       Borough node = Borough.shared(vertx, config());
       NODES.add(node);
@@ -118,6 +119,7 @@ class SharedInstanceTest {
   }
 
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.shared with options
   static void start(@TempDir Path folder) {
     vertx = Vertx.vertx();
     assertRefused(() -> Borough.shared(vertx), ErrorCode.NOT_STARTED, "no shared node");
@@ -199,6 +201,7 @@ class SharedInstanceTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Borough.shared with options
   void otherOptionsAreRefusedByNameAndWithoutTheirValues() {
     BoroughOptions same = new BoroughOptions(config.getJsonObject("borough"));
     assertThat(Borough.shared(vertx, same)).isSameAs(borough);

@@ -98,6 +98,7 @@ class SimulatedQueuedSendsTest {
     assertThat(handled.stream().sorted().toList()).isEqualTo(SENT);
   }
 
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   private SimulatedNode start(int nodes, long stopTimeoutMs, Function<Request, Future<Payload>> handler) {
     cluster = scenario.cluster()
         .options(options -> options.setShards(1).setRedundancy(nodes - 1).setStopTimeoutMs(stopTimeoutMs))

@@ -72,6 +72,7 @@ class SimulatedSplitCallsTest {
   private Borough client;
 
   @BeforeEach
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void start() {
     cluster = scenario.cluster().options(options -> options.setShards(1).setRedundancy(2))
         .onStart(node -> Future.succeededFuture(node.borough().requestHandler(SimulatedSplitCallsTest::add)))

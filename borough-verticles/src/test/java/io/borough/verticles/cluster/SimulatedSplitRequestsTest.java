@@ -54,6 +54,7 @@ class SimulatedSplitRequestsTest {
   private boolean ending;
   private long longestShortMs;
 
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   private void start(int nodes) {
     cluster = scenario.cluster().options(options -> options.setShards(1).setRedundancy(2))
         .onStart(node -> Future.succeededFuture(node.borough().requestHandler(this::handle))).start(nodes);

@@ -146,6 +146,7 @@ class SimulatedStreamEndsTest {
     start(nodes, StorageOptions.DEFAULT_MAX_OPEN_SCANS);
   }
 
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   private void start(int nodes, int maxOpenScans) {
     cluster = scenario.cluster().options(options -> options.setShards(1).setRedundancy(2)
             .setStorage(options.getStorage().setMaxOpenScans(maxOpenScans)).getStream()
@@ -435,6 +436,7 @@ class SimulatedStreamEndsTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aRequestThatReachesNoHandlerEndsItsStreams() {
     start(1);
     Borough node = client.borough();

@@ -38,6 +38,7 @@ class SimulatedStreamWindowsTest {
   private SimulatedCluster cluster;
   private SimulatedNode client;
 
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   private void start(Consumer<StreamOptions> options) {
     cluster = scenario.cluster().options(all -> options.accept(all.setShards(1).getStream()))
         .onStart(node -> Future.succeededFuture(node.borough().requestHandler(this::serve))).start(1);

@@ -35,6 +35,7 @@ class SocketClusterTest {
 
   /** A client needs no clustered Vert.x, and no port that others could reach. */
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void twoNodesAndAClientOnAPlainVertxServe() throws IOException {
     LocalCluster cluster = new LocalCluster(folder.resolve("cluster"));
     Vertx vertx = Vertx.vertx();

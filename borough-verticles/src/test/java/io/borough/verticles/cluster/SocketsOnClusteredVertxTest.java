@@ -154,6 +154,7 @@ class SocketsOnClusteredVertxTest {
         .allMatch(each -> await(plain.eventBus().request(address, "hello", TO_LOG)).body().equals("hello")));
   }
 
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   private List<Borough> start(IntFunction<BoroughOptions> options) {
     List<Borough> nodes =
         IntStream.range(0, NODES).mapToObj(node -> create(members.get(node), options.apply(node))).toList();

@@ -35,6 +35,7 @@ class StockVertxTest {
   private static Vertx application;
 
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     cluster = new LocalCluster(folder).onDefaultTransport().withShards(1).start(1);
     cluster.node(0).requestHandler(request -> Future.succeededFuture(

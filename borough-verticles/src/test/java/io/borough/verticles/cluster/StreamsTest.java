@@ -50,6 +50,7 @@ class StreamsTest {
   private static Vertx vertx;
 
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     vertx = Vertx.vertx();
     for (Borough node : cluster.nodes()) {

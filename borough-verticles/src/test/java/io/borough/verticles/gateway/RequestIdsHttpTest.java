@@ -37,6 +37,7 @@ public class RequestIdsHttpTest {
   private final String key = UUID.randomUUID().toString();
 
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     node = shared.borough();
     node.turns("counts", turn -> Future.succeededFuture(count(turn)));

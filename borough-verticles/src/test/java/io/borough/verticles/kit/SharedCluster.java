@@ -25,6 +25,7 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
   }
 
   @Override
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   public void afterAll(ExtensionContext context) {
     nodes().forEach(node -> node.requestHandler(null));
   }

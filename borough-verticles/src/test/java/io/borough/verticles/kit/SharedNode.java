@@ -52,6 +52,7 @@ public class SharedNode implements BeforeAllCallback, AfterAllCallback {
   }
 
   @Override
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   public void afterAll(ExtensionContext context) {
     borough().requestHandler(null);
     clients.forEach(client -> await(client.stop()));

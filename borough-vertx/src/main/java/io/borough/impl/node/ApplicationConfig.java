@@ -14,7 +14,7 @@ import java.util.Map;
 
 /**
  * Reads a node's options from an application's configuration, such as the one that vertx-config merges from files,
- * system properties and the environment. {@link io.borough.Borough#shared(io.vertx.core.Vertx, JsonObject)} has the
+ * system properties and the environment. {@link io.borough.BoroughVerticle#BoroughVerticle()} has the
  * rules. Thread: any.
  */
 public final class ApplicationConfig {

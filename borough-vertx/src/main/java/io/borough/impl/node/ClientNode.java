@@ -310,6 +310,7 @@ public final class ClientNode extends AbstractNode {
   }
 
   @Override
+  @Deprecated
   public Borough requestHandler(Function<Request, Future<Payload>> handler) {
     throw Failures.received(ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it has no handlers"));
   }

@@ -1,7 +1,6 @@
 /**
- * Sends a request to a partition over the event bus, without Borough's API, as any verticle of the same Vert.x cluster
- * can.
+ * Serves a service at an exposed address of the event bus, where any verticle calls it without Borough's API.
  *
- * <p>Threads: the verticle's event loop. Start reading at {@link io.borough.examples.bus.VisitsVerticle}.
+ * <p>Threads: the caller's event loop. Start reading at {@link io.borough.examples.bus.Meters}.
  */
 package io.borough.examples.bus;

@@ -1,79 +1,23 @@
 package io.borough.examples.embedding;
 
-import io.borough.Borough;
-import io.borough.examples.transfer.Account;
-import io.borough.examples.transfer.AccountActor;
-import io.borough.options.ActorOptions;
-import io.borough.web.BoroughHealth;
-import io.borough.web.BoroughWeb;
 import io.vertx.config.ConfigRetriever;
 import io.vertx.config.ConfigRetrieverOptions;
 import io.vertx.config.ConfigStoreOptions;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.http.HttpServer;
-import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.json.JsonObject;
-import io.vertx.ext.healthchecks.HealthChecks;
-import io.vertx.ext.web.Router;
-import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
-import io.vertx.ext.web.healthchecks.HealthCheckHandler;
-import java.util.concurrent.TimeUnit;
 
 // snippet: main-verticle
-/** Serves accounts over HTTP. Any number of its instances share one node. */
+/** Deploys the node with the launcher's configuration, the system properties and the environment. */
 public final class MainVerticle extends VerticleBase {
-  private Borough borough;
-  private HttpServer server;
-
   @Override
   public Future<?> start() {
-    if (!config().containsKey("borough")) { // the launcher only warns of a file that it cannot read
-      return Future.failedFuture("The configuration has no object \"borough\": pass a valid JSON file as --conf");
-    }
     ConfigRetriever retriever = ConfigRetriever.create(vertx, new ConfigRetrieverOptions()
         .addStore(new ConfigStoreOptions().setType("json").setConfig(config()))
         .addStore(new ConfigStoreOptions().setType("sys"))
         .addStore(new ConfigStoreOptions().setType("env")));
-    return retriever.getConfig().eventually(retriever::close).compose(config -> {
-      borough = Borough.shared(vertx, config);
-      server = vertx.createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false)).requestHandler(router());
-      return borough
-          .start(() -> borough.deployService("account/*", Account.class, AccountActor::new, new ActorOptions()))
-          .compose(started ->
-              server.listen(config.getInteger("http.port", 8080), config.getString("http.host", "127.0.0.1")));
-    });
-  }
-
-  private Router router() {
-    Router router = Router.router(vertx);
-    router.route().handler(BodyHandler.create(false).setBodyLimit(1_024));
-    router.put("/accounts/:name")
-        .respond(routing -> borough.run(Account.class, partition(routing), account -> account.open(cents(routing))));
-    router.post("/accounts/:name/credits")
-        .respond(routing -> borough.run(Account.class, partition(routing), account -> account.credit(cents(routing))));
-    router.get("/accounts/:name").respond(routing ->
-        borough.call(Account.class, partition(routing), Account::balance).map(n -> JsonObject.of("cents", n)));
-
-    HealthChecks checks = BoroughHealth.register(HealthChecks.create(vertx), borough);
-    router.get("/ready").handler(HealthCheckHandler.createWithHealthChecks(checks));
-    router.route().failureHandler(BoroughWeb.failureHandler());
-    return router;
-  }
-
-  private static String partition(RoutingContext routing) {
-    return "account/" + routing.pathParam("name");
-  }
-
-  private static long cents(RoutingContext routing) {
-    String body = String.valueOf(routing.body().asString());
-    return body.matches("[0-9]{1,18}") ? Long.parseLong(body) : 0; // the account refuses 0 with the status 400
-  }
-
-  @Override
-  public Future<?> stop() {
-    return server.shutdown(10, TimeUnit.SECONDS); // open requests finish, and the node still serves them
+    return retriever.getConfig().eventually(retriever::close)
+        .compose(config -> vertx.deployVerticle(new AccountsNode(), new DeploymentOptions().setConfig(config)));
   }
 }
 // end

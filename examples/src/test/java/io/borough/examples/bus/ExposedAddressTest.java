@@ -178,6 +178,7 @@ class ExposedAddressTest {
   }
 
   @Deploy
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static Future<?> deploy(Borough node) {
     node.interceptIncoming((call, next) -> {
       PRINCIPALS.put(call.partition(), String.valueOf(call.principal()));

@@ -101,6 +101,7 @@ class IdentityTest {
   }
 
   @Deploy
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static Future<?> deploy(Borough node) {
     node.interceptIncoming((call, next) -> {
       INTERCEPTED.add(call.partition() + " " + call.kind() + " " + call.principal());

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A refusal stays a refusal when it has passed through a future of the JDK. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
+@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task, Borough.requestHandler
 class WrappedFailuresTest {
   private static final Queue<String> ATTEMPTS = new ConcurrentLinkedQueue<>();
   private static final Queue<Throwable> INTERCEPTED = new ConcurrentLinkedQueue<>();

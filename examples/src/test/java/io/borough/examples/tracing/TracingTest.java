@@ -266,6 +266,7 @@ class TracingTest {
     return borough;
   }
 
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   private static void join(Borough node, String name) {
     // snippet: intercept-incoming
     node.interceptIncoming((call, next) -> {

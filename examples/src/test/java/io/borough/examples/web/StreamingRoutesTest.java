@@ -155,6 +155,7 @@ class StreamingRoutesTest {
   }
 
   @Deploy
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static Future<?> deploy(Borough node) {
     node.requestHandler(StreamingRoutesTest::handle);
     return Future.succeededFuture();

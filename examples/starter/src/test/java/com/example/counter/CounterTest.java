@@ -33,7 +33,7 @@ class CounterTest {
 
   @Deploy
   static Future<?> deploy(Borough borough, Vertx vertx, TestNode node) {
-    return MainVerticle.deploy(vertx, borough)
+    return CounterNode.deploy(vertx, borough)
         .compose(deployed -> vertx.createHttpServer().requestHandler(Routes.of(vertx, borough)).listen(0, "127.0.0.1"))
         .onSuccess(server -> PORTS.put(node.index(), server.actualPort()));
   }

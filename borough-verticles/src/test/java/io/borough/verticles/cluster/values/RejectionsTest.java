@@ -100,6 +100,7 @@ public class RejectionsTest {
   }
 
   @BeforeAll
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void deploy() {
     node.borough().requestHandler(RejectionsTest::handle);
   }

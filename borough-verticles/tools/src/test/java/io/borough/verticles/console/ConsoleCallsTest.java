@@ -141,6 +141,7 @@ class ConsoleCallsTest {
     }
   }
 
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   private static void showsHandlersAndTheBus(List<Borough> nodes, EventBus bus, Browser browser, ConsoleUser user) {
     browser.awaitText("#handlers", "The data nodes have no request handler and no exposed address.");
     assertThat(browser.texts("#handlers dd")).containsExactly("0", "0", "0");

@@ -72,7 +72,7 @@ public final class Demo {
     try (Postgres postgres = Postgres.create(); Broker broker = new Broker(folder.resolve("kafka"))) {
       Vertx vertx = Vertx.vertx();
       try {
-        Borough borough = Borough.shared(vertx, new BoroughOptions().setDataDir(folder.resolve("node").toString())
+        Borough borough = Borough.create(vertx, new BoroughOptions().setDataDir(folder.resolve("node").toString())
             .setTransport(Transport.SOCKETS).setShards(1));
         new Demo(vertx, borough, broker, postgres).run();
       } finally {

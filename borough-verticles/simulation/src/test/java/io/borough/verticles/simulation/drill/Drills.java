@@ -50,6 +50,7 @@ public final class Drills {
   }
 
   /** Starts a cluster, and runs all drills in it. */
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   public static void run(SimulatedCluster cluster) {
     Choices choices = cluster.world().choices();
     MonitorWalk.run(choices.of("the walk of monitors"));

@@ -156,6 +156,7 @@ final class FakeNode implements Borough {
   }
 
   @Override
+  @Deprecated
   public Borough requestHandler(Function<Request, Future<Payload>> handler) {
     throw new UnsupportedOperationException();
   }

@@ -130,6 +130,7 @@ class BenchCommandTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aClusterThatRunsIsMeasuredOverHttp() {
     try (LocalCluster cluster = new LocalCluster(folder)) {
       Borough node = cluster.add(cluster.options(0).setHttpPort(0));
