@@ -76,9 +76,9 @@ class ArchitectureTest {
   /** The classes of the core that name features. */
   private static final List<String> HUBS = List.of(
       "MessageType", "LogEntry", "EntryCodec", "KeyLayout", // the formats
-      "EntryApplier", "CommandApplier", "ExpiryIndex", "AddedTimers", // every replica applies every kind of record
+      "EntryApplier", "CommandApplier", "TrimApplier", "ExpiryIndex", "AddedTimers", // they apply all kinds of records
       "DelayCheck", "DirectWriteCheck", // the leader checks every kind of mutation
-      "ShardStore", "RocksStore", "StoreMemory", // one store has the records of all features
+      "ShardStore", "RocksStore", "StoreMemory", "DataCheck", // one store has the records of all features
       "RocksStores", "ShardFeatures", "LagMetrics", // they list the features that add rows
       "RingRequests", // the ring records backups
       "RequestDispatcherVerticle", "DeploymentRegistry", "Deployment", // a pattern has handlers or actors
@@ -384,7 +384,7 @@ class ArchitectureTest {
         .filteredOn(name -> !name.startsWith("impl.invariant.")) // either jar may assert
         .containsExactlyInAnyOrder(
             "impl.async.Strands", "impl.async.SharedThread", // users open io.vertx.core.impl to this jar's module only
-            "feed.ChangeWriter", // it shares a private format with ChangeReader
+            "impl.message.feed.ChangeWriter", // it shares a private format with ChangeReader
             "impl.http.StateResponse", // it shares the private framing of feeds
             "impl.view.ErasedRows"); // it shares the private layout of views
   }

@@ -25,7 +25,6 @@ import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.entry.CommandBatch;
 import io.borough.verticles.entry.LogEntry;
-import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.erasure.ErasureLayout;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -164,9 +163,11 @@ class KeySpaceTest extends OpenStore {
     List<Integer> rows = Stream.of(KeySpace.values()).map(space -> (int) space.id()).toList();
     assertThat(full.keySet().stream().map(key -> (int) key.charAt(0)).distinct().sorted()).isEqualTo(rows);
     List<Integer> described = new ArrayList<>();
-    for (Path layout : DurableFiles.list(Path.of("src/main/java/io/borough/verticles/storage/format"))) {
-      Pattern.compile(" \\* (\\p{XDigit}{2}) \\|").matcher(Files.readString(layout)).results()
-          .forEach(line -> described.add(Integer.parseInt(line.group(1), 16)));
+    try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/borough/verticles/storage"))) {
+      for (Path layout : files.filter(Files::isRegularFile).toList()) {
+        Pattern.compile(" \\* (\\p{XDigit}{2}) \\|").matcher(Files.readString(layout)).results()
+            .forEach(line -> described.add(Integer.parseInt(line.group(1), 16)));
+      }
     }
     assertThat(described).hasSameElementsAs(rows);
   }
