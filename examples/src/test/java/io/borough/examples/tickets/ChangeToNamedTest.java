@@ -35,7 +35,7 @@ class ChangeToNamedTest {
   static Void pay(Flow flow, Staff staff) {
     for (String person : staff.persons()) {
       String step = flow.version() == 1 ? "pay" : "pay-" + person; // version 1 has begun under of
-      flow.task(step, Bank.class, bank -> bank.pay(person)).undo(bank -> bank.reclaim(person)).await();
+      flow.callTask(step, Bank.class, bank -> bank.pay(person)).undo(bank -> bank.reclaim(person)).await();
       flow.sleep("pause", Duration.ofHours(1)).await();
     }
     return null;
