@@ -3,7 +3,7 @@ package io.borough.verticles.simulation.run;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.actor.TurnWalks;
 import io.borough.verticles.shard.outbox.QueuesWalk;
-import io.borough.verticles.shard.time.DriversWalk;
+import io.borough.verticles.shard.timer.DriversWalk;
 import io.borough.verticles.shard.write.BatcherWalk;
 import io.borough.verticles.simulation.loop.Choices;
 import io.borough.verticles.storage.StoreWalk;

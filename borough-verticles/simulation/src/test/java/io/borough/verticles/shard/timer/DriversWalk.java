@@ -1,4 +1,4 @@
-package io.borough.verticles.shard.time;
+package io.borough.verticles.shard.timer;
 
 import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +17,8 @@ import io.borough.impl.wire.WireMessage;
 import io.borough.testing.ManualTicker;
 import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.raft.FakeLedShard;
-import io.borough.verticles.shard.timer.TimerDriver;
+import io.borough.verticles.shard.time.ExpiryDriver;
+import io.borough.verticles.shard.time.InitialExpiry;
 import io.borough.verticles.simulation.loop.World;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
