@@ -1,6 +1,7 @@
 package io.borough.verticles.actor;
 
 import io.borough.error.BoroughException;
+import io.borough.verticles.actor.TurnContext.RunnerSchedulers;
 import io.borough.verticles.actor.queue.RequestQueue;
 import io.borough.verticles.actor.queue.TurnRequest;
 import io.borough.verticles.admission.CallScheduler;

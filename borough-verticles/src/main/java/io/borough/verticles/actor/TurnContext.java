@@ -2,6 +2,7 @@ package io.borough.verticles.actor;
 
 import static io.borough.impl.invariant.Invariants.onThreadOf;
 
+import io.borough.Invocation.Kind;
 import io.borough.PartitionActor;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
@@ -9,7 +10,9 @@ import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.ShardId;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.actor.data.LocalReplicas;
 import io.borough.verticles.actor.data.PartitionData;
@@ -19,10 +22,18 @@ import io.borough.verticles.actor.deadlock.DeadlockDetector;
 import io.borough.verticles.actor.queue.ReplyMemory;
 import io.borough.verticles.actor.queue.RequestSlots;
 import io.borough.verticles.actor.queue.TakenRequests;
+import io.borough.verticles.actor.queue.TurnRequest;
 import io.borough.verticles.actor.reply.SessionReplies;
 import io.borough.verticles.actor.version.VersionCheck;
+import io.borough.verticles.admission.CallScheduler;
 import io.borough.verticles.admission.RequestLimit;
+import io.borough.verticles.metrics.MethodMeter;
+import io.borough.verticles.metrics.MethodMeters;
 import io.vertx.core.Context;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -80,5 +91,82 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
         new RunnerMeters(metrics.methods(), pattern),
         new ActorLoads(metrics.activeMemory(), context, deadlines, host.ticker()),
         RunnerSchedulers.of(context, host.ticker(), limit.perInstance()));
+  }
+
+  /**
+   * The terms in which this node's replicas are known to have applied what former leaders have committed. That is
+   * checked once in each term: afterwards the beginning of a turn waits for the writes of the term.
+   *
+   * <p>Thread: the runner's context. Bound: one term for each shard.
+   */
+  static final class CurrentTerms {
+    private final Map<ShardId, Long> terms = new HashMap<>();
+
+    boolean contains(LeaderHint leader) {
+      return terms.getOrDefault(leader.shard(), -1L) == leader.term();
+    }
+
+    void add(LeaderHint leader) {
+      terms.put(leader.shard(), leader.term());
+    }
+  }
+
+  /**
+   * The meters that one runner has used, so that its turns find them without a lock or a new key.
+   *
+   * <p>Thread: the runner's context. Bound: the methods of its actors, for each kind of turn.
+   */
+  static final class RunnerMeters {
+    private final MethodMeters ofNode;
+    private final String pattern;
+    private final Map<Kind, Map<String, MethodMeter>> used = new EnumMap<>(Kind.class);
+
+    RunnerMeters(MethodMeters ofNode, String pattern) {
+      this.ofNode = ofNode;
+      this.pattern = pattern == null || pattern.isEmpty() ? "*" : pattern;
+      for (Kind kind : Kind.values()) {
+        used.put(kind, new HashMap<>());
+      }
+    }
+
+    /** Returns the meter of any name if {@link #of} has returned it before, and otherwise null. */
+    MethodMeter find(Kind kind, String method) {
+      return used.get(kind).get(method);
+    }
+
+    /** Returns the meter of a method that the application has, or of a fixed name that stands for others. */
+    MethodMeter of(Kind kind, String method) {
+      MethodMeter meter = find(kind, method);
+      if (meter == null) {
+        meter = ofNode.ofTurns(pattern, method, kind);
+        used.get(kind).put(method, meter);
+      }
+      return meter;
+    }
+  }
+
+  /**
+   * The schedulers of one runner. Each kind of work has its own line and its own share of the thread, so that none of
+   * them starves another.
+   *
+   * @param callers for requests from outside of turns
+   * @param nested for requests of turns, which may be all the calls that the callers' scheduler allows
+   * @param triggers for timers, messages and the outcomes of tasks
+   */
+  record RunnerSchedulers(CallScheduler callers, CallScheduler nested, CallScheduler triggers) {
+    static RunnerSchedulers of(Context context, Ticker ticker, int maxOpen) {
+      return new RunnerSchedulers(new CallScheduler(context, ticker, maxOpen),
+          new CallScheduler(context, ticker, maxOpen), new CallScheduler(context, ticker, maxOpen));
+    }
+
+    CallScheduler of(TurnRequest request) {
+      return request.trigger() != null ? triggers : request.message().callStack().isEmpty() ? callers : nested;
+    }
+
+    void forEach(Consumer<CallScheduler> action) {
+      action.accept(callers);
+      action.accept(nested);
+      action.accept(triggers);
+    }
   }
 }

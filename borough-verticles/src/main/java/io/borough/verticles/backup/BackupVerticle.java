@@ -9,6 +9,7 @@ import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.backup.BackupMessages.AbandonUpload;
+import io.borough.impl.message.backup.BackupMessages.BackupList;
 import io.borough.impl.message.backup.BackupMessages.BackupListRequest;
 import io.borough.impl.message.backup.BackupMessages.BackupRequest;
 import io.borough.impl.message.backup.BackupMessages.BackupStateRequest;
@@ -23,14 +24,21 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
+import io.borough.info.BackupInfo;
 import io.borough.options.BackupOptions;
+import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.io.LogEntries;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -214,5 +222,33 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
     host.worker().close();
     host.logWorker().close();
     return Future.join(uploader.close(), logUploader.close());
+  }
+
+  /**
+   * Lists a cluster's complete backups. A manifest never changes, so each is read once.
+   *
+   * <p>Thread: the one that calls the target for the coordinator.
+   */
+  private static final class BackupLister {
+    private final BackupTarget target;
+    private final Map<BackupId, BackupInfo> known = new TreeMap<>();
+
+    BackupLister(BackupTarget target) {
+      this.target = target;
+    }
+
+    /** Returns the backups, and the spans only on request, because for those all log backups must be listed. */
+    BackupList list(String clusterId, boolean withSpans) {
+      BackupId any = BackupId.of(clusterId, 1);
+      List<BackupId> ids = target.idsLike(any);
+      known.keySet().retainAll(Set.copyOf(ids));
+      for (BackupId id : ids) {
+        Manifest manifest = known.containsKey(id) ? null : target.intactManifest(id);
+        if (manifest != null) {
+          known.put(id, manifest.info());
+        }
+      }
+      return new BackupList(List.copyOf(known.values()), withSpans ? target.log().chain(any).spans() : List.of());
+    }
   }
 }

@@ -25,11 +25,13 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The coordinator's side of one attempt's uploads: it has the {@link Uploader}s of some nodes upload either checkpoints
@@ -87,9 +89,9 @@ final class NodeUploads {
     return uploads.values().stream().mapToLong(UploadState::totalBytes).sum();
   }
 
-  /** Returns the node that {@link BackupSources} chooses among the live ones that are not excepted, or null. */
+  /** Returns the node that {@link #choose} chooses among the live ones that are not excepted, or null. */
   NodeId source(RingShard shard, Manifest former, LeaderHint leader, Set<NodeId> except) {
-    return BackupSources.choose(shard, former, leader == null ? null : leader.nodeId(),
+    return choose(shard, former, leader == null ? null : leader.nodeId(),
         node -> nodes.byNodeId(node) != null && !except.contains(node), failures);
   }
 
@@ -156,5 +158,28 @@ final class NodeUploads {
       asked.forEach(node -> ask(node, new AbandonUpload(id.toString(), ofLog), QUESTION_MS));
       ended = true;
     }
+  }
+
+  /**
+   * Returns the node of the live replica that gives a shard's checkpoint, or null when there is none. Pure.
+   *
+   * <p>The replica of the former backup comes first, because only its files are in the target. Then comes a follower,
+   * whose pause for the checkpoint no caller notices.
+   *
+   * @param former null when there is no earlier backup
+   * @param leader null when none is known
+   * @param failures how often each node has failed in earlier attempts at this backup
+   */
+  static NodeId choose(RingShard shard, Manifest former, NodeId leader, Predicate<NodeId> isLive,
+      Map<NodeId, Integer> failures) {
+    NodeId same = former == null ? null : former.shards().stream().filter(each -> each.shard().equals(shard.shard()))
+        .map(Manifest.Shard::node).findFirst().orElse(null);
+    NodeId leaving = shard.move() == null ? null : shard.move().remove();
+    return shard.replicas().stream().filter(isLive)
+        .min(Comparator.<NodeId>comparingInt(node -> failures.getOrDefault(node, 0))
+            .thenComparing(node -> node.equals(leaving))
+            .thenComparing(node -> !node.equals(same))
+            .thenComparing(node -> node.equals(leader)))
+        .orElse(null);
   }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.slf4j.helpers.SubstituteLogger;
 
 /**
  * Gives the loggers of a node's libraries default levels, at which they report faults and not their routine. A logger
@@ -147,6 +148,31 @@ public enum LibraryLogs {
     if (first.isExceededBy(LoggerFactory.getLogger(first.logger())) && advised.compareAndSet(false, true)) {
       LOG.info("Borough cannot set the levels of its libraries' loggers ({}). For a quiet log set {}", why,
           defaults.stream().map(each -> each.logger() + "=" + each.level()).collect(Collectors.joining(", ")));
+    }
+  }
+
+  /**
+   * The logger of Ratis's replicas, with one routine warning at INFO: that a request of an older term was refused. Any
+   * transfer of a leadership may cross the old leader's last heartbeat. A level would also hide the warnings that
+   * matter, such as that of a lost majority. Thread: any.
+   */
+  static final class DivisionLogger extends SubstituteLogger {
+    static final String NAME = "org.apache.ratis.server.RaftServer$Division";
+    static final String OLDER_TERM =
+        "{}: Failed to recognize {} as leader for {} since peerTerm = {} < currentTerm = {}";
+
+    DivisionLogger(Logger delegate) {
+      super(NAME, null, true);
+      setDelegate(delegate);
+    }
+
+    @Override
+    public void warn(String format, Object... arguments) {
+      if (OLDER_TERM.equals(format)) {
+        info(format, arguments);
+      } else {
+        super.warn(format, arguments);
+      }
     }
   }
 }

@@ -2,14 +2,18 @@ package io.borough.verticles.schema;
 
 import io.borough.ActorCalls;
 import io.borough.PartitionActor;
+import io.borough.Payload;
+import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.ActorSchemas;
+import io.borough.impl.schema.CallFit;
 import io.borough.impl.schema.OldForms;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Consistency;
 import io.borough.options.SchemaCheck;
 import io.borough.verticles.handler.Deployment.Actors;
 import io.borough.verticles.handler.DeploymentRegistry;
@@ -27,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -152,7 +157,7 @@ public final class SchemaGate {
   public synchronized Future<Run> begin(SchemaHost host) {
     Run next = new Run(host);
     run = next;
-    registry.setOtherCode((actors, call) -> OtherCode.takes(next.remembered, actors, call));
+    registry.setOtherCode((actors, call) -> isForOtherCode(next.remembered, actors, call));
     if (options.getSchemaCheck().refuses()) {
       registry.setOldForms(next::oldForms);
       host.views().checkSourcesBy(next::sourceForms);
@@ -250,5 +255,20 @@ public final class SchemaGate {
       }
       return admission;
     }
+  }
+
+  /**
+   * Returns whether a call that this node's actors cannot take is meant for another version of them: it fits a
+   * remembered schema, and not their own. So the answer needs no version number and no running node of that code.
+   * Fails when no schema can be read. Thread: any.
+   */
+  private static Future<Boolean> isForOtherCode(RememberedSchemas schemas, Actors actors, Payload call) {
+    String method = call.headers().get(ServiceActor.METHOD);
+    if (method == null || !schemas.hasLevel()) {
+      return Future.succeededFuture(false);
+    }
+    Predicate<ActorSchema> fits = CallFit.of(method, call);
+    return fits == null || fits.test(actors.schema()) ? Future.succeededFuture(false)
+        : schemas.of(actors.pattern(), Consistency.LINEARIZABLE).map(all -> all.stream().anyMatch(fits));
   }
 }

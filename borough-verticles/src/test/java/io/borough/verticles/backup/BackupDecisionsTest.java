@@ -71,12 +71,12 @@ class BackupDecisionsTest {
     Manifest ofA = new Manifest("c", "0123abcd", 1, 0, 10, 1, 2, 0,
         List.of(new Manifest.Shard(ROW.shard(), 0, A, new Checkpointed(1, 1, 1), List.of())));
 
-    assertThat(BackupSources.choose(ROW, null, A, node -> true, Map.of())).isEqualTo(B);
-    assertThat(BackupSources.choose(ROW, ofA, A, node -> true, Map.of())).isEqualTo(A);
-    assertThat(BackupSources.choose(ROW, ofA, B, node -> true, Map.of(A, 1))).isEqualTo(C);
-    assertThat(BackupSources.choose(ROW.withMove(new ShardMove(null, A)), ofA, C, node -> true, Map.of())).isEqualTo(B);
-    assertThat(BackupSources.choose(ROW, ofA, C, C::equals, Map.of(C, 3))).isEqualTo(C);
-    assertThat(BackupSources.choose(ROW, ofA, C, node -> false, Map.of())).isNull();
+    assertThat(NodeUploads.choose(ROW, null, A, node -> true, Map.of())).isEqualTo(B);
+    assertThat(NodeUploads.choose(ROW, ofA, A, node -> true, Map.of())).isEqualTo(A);
+    assertThat(NodeUploads.choose(ROW, ofA, B, node -> true, Map.of(A, 1))).isEqualTo(C);
+    assertThat(NodeUploads.choose(ROW.withMove(new ShardMove(null, A)), ofA, C, node -> true, Map.of())).isEqualTo(B);
+    assertThat(NodeUploads.choose(ROW, ofA, C, C::equals, Map.of(C, 3))).isEqualTo(C);
+    assertThat(NodeUploads.choose(ROW, ofA, C, node -> false, Map.of())).isNull();
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.PlacementOptions;
 import io.borough.options.Transport;
+import io.borough.verticles.logging.LibraryLogs.DivisionLogger;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;

@@ -45,20 +45,21 @@ final class Leaks {
       // What mirrors a store or the target of backups.
       "ReplyTable.(byId|shared|replies|records)", "ReplySession", "SessionTable.(byId|bySilence)",
       "WriteSession.(answers|records)", "ErasureTable.complete", "ErasedPartitions", "RunningDigest",
-      "EntryApplier.format", "Feed(Log|Segment)", "BackupLister", "MomentCoordinator.rows",
+      "EntryApplier.format", "Feed(Log|Segment)", "BackupVerticle.BackupLister", "MomentCoordinator.rows",
       "Journal.(unwritten|entries)", "ReplicaPurges.Progress.seen",
       // Caches, and memories with a bound of their own.
       "IdleActors", "ValueCache", "FeedWindow", "FeedWindows.owners", "FeedRecord", "OutboxRecords.(cached|bytes)",
-      "AddedTimers.ranges", "CheckedRows", "StepSizes", "VersionTroubles", "FailedActivations", "TriggerFailures",
-      "TurnOutcomes", "DeadlockDetector.victims", "TaskMetrics.lastStuck", "SlowPeers", "StallTimer",
-      "TimerStats.failing", "GatePermits.byPartition", "RunnerMeters", "IdleMemory.holders", "Activation.calls",
+      "AddedTimers.ranges", "StepSizes", "VersionTroubles", "FailedActivations", "TriggerFailures",
+      "TurnOutcomes", "DeadlockDetector.victims", "TaskMetrics.lastStuck", "LeadershipConfirmer.SlowPeers",
+      "StallTimer", "TimerStats.failing", "GatePermits.byPartition", "TurnContext.RunnerMeters",
+      "IdleMemory.holders", "Activation.calls",
       "FailingReceivers", "MessageOrder", "EmptyRanges", "BlockedRuns", "SendRuns",
       // What the last upload, and the passes over the stores' tables, have found.
       "NodeUploads", "Uploader", "(Backup|Moment)Coordinator.failures", "TableVerifier", "Store(Compactor|Scrubber)",
       "TableSample", "MomentCoordinator.attempts",
       // Estimates, gauges and tables of a fixed size.
-      "RecentReads", "ReplyForecast", "WritePipeline.peakPending", "CommandBatcher.(riderSweeps|allowedLevel)",
-      "DiskSpaceGuard", "RaftMetrics.(led|held)", "TurnMetrics.ends", "WriteShares.classes",
+      "MultiGet.RecentReads", "ReplyForecast", "WritePipeline.peakPending", "DiskSpaceGuard",
+      "CommandBatcher.(riderSweeps|allowedLevel)", "RaftMetrics.(led|held)", "TurnMetrics.ends", "WriteShares.classes",
       "ShardService.(polls|duties)", "ShardFeatures.all", "StorageVerticle.atBatchEnd",
       // A view always has a poll open, and a scan whose page was lost stays open until it is idle for too long.
       "WaitingPolls", "OpenPoll", "FeedServer.open", "ScanRegistry.(open|standby)", "(Scan|Export|FeedSnapshot)Cursor",
@@ -67,7 +68,7 @@ final class Leaks {
       "FeedWindows.windows", "FeedLogs.open", "TermDriver", "ReplicaPurges.progresses", "ShardMetrics.led",
       "IsolatedLeaders.attempts");
   private static final Pattern ONE_PER_SHARD =
-      anyOf("ActiveQueues.destinations", "CurrentTerms", "RequestGate", "ReopenBackoff");
+      anyOf("ActiveQueues.destinations", "TurnContext.CurrentTerms", "RequestGate", "ReopenBackoff");
   private static final Pattern ONE_PER_NODE = anyOf("VoterClocks", "SlotClaims.peers", "TaskDriver.Peers.live");
 
   /** The sums that are equal over all objects of a node. A class stands for the number of its objects. */

@@ -5,8 +5,11 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,7 +188,7 @@ public final class EncodedCommand {
 
   /** Throws {@code NAME_INVALID} when the partition's name is none. */
   public void checkName() {
-    EncodedName.check(bytes, nameAt, nameLength);
+    checkName(bytes, nameAt, nameLength);
   }
 
   private static int count(WireReader wire) {
@@ -543,5 +546,30 @@ public final class EncodedCommand {
 
     /** See {@link Mutation.Clear}; without an end its length is -1. */
     void clear(int from, int fromLength, int to, int toLength) throws E;
+  }
+
+  /**
+   * Throws {@code NAME_INVALID} when the bytes of a partition's name are too few, too many, or not UTF-8. Part of the
+   * data format: replicas refuse by this check, so that another rule needs another feature level.
+   */
+  private static void checkName(byte[] bytes, int from, int length) {
+    if (length < 1 || length > PartitionHash.MAX_NAME_BYTES) {
+      throw ErrorCode.NAME_INVALID.failure(
+          "a partition's name has " + length + " bytes, and not 1 to " + PartitionHash.MAX_NAME_BYTES);
+    }
+    for (int i = from; i < from + length; i++) {
+      if (bytes[i] < 0) {
+        checkEncoding(ByteBuffer.wrap(bytes, from, length));
+        return;
+      }
+    }
+  }
+
+  private static void checkEncoding(ByteBuffer name) {
+    try {
+      StandardCharsets.UTF_8.newDecoder().decode(name);
+    } catch (CharacterCodingException e) {
+      throw ErrorCode.NAME_INVALID.failure("a partition's name is not UTF-8", e);
+    }
   }
 }

@@ -8,7 +8,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.flow.Sources;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.payload.JsonLines;
-import io.borough.impl.payload.RawLine;
+import io.borough.impl.payload.JsonLines.RawLine;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;

@@ -14,7 +14,10 @@ import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.frame.Announcements;
+import io.borough.impl.transport.frame.PeerIdentity;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.wire.WireFormatException;
+import io.borough.impl.wire.WireReader;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -99,7 +102,7 @@ public final class Membership implements LiveNodes {
     });
     return messenger.handle(new MessageDispatcher(Service.MEMBERSHIP)
         .on(NodeAnnouncement.class, this::received))
-        .compose(served -> announcements.open(new PublishedAnnouncements(messenger, this::accept)::read))
+        .compose(served -> announcements.open(this::readPublished))
         .onFailure(failed -> close());
   }
 
@@ -380,5 +383,31 @@ public final class Membership implements LiveNodes {
     boolean isNews = repeats < 2; // repeated twice: the bus may not know a new subscriber yet
     timer = vertx.setTimer(unannounced || isNews ? BACKOFF.delayMs(repeats) : BACKOFF.maxMs(), again -> publish());
     repeats++;
+  }
+
+  /**
+   * Accepts an announcement that a node has published as bytes, unless it is unreadable, of another version, or sent in
+   * another node's name. Thread: the messenger's event loop.
+   */
+  private void readPublished(byte[] bytes, PeerIdentity sender) {
+    NodeAnnouncement announcement;
+    int version;
+    try { // any process that reaches this node may publish any bytes
+      WireReader wire = new WireReader(bytes);
+      version = NodeAnnouncement.readVersion(wire);
+      announcement = NodeAnnouncement.readFrom(wire);
+      if (sender != null && !sender.mayAnnounce(announcement.busId(), announcement.data())) {
+        throw new WireFormatException("node " + sender.busId() + " sent it in the name of another node");
+      }
+    } catch (RuntimeException e) {
+      messenger.refusals().unreadable("hello", e);
+      return;
+    }
+    if (version == NodeAnnouncement.VERSION) {
+      accept(announcement);
+    } else {
+      messenger.refusals().otherVersion("hello",
+          announcement.node().nodeId() + " at " + announcement.node().address(), version, NodeAnnouncement.VERSION);
+    }
   }
 }

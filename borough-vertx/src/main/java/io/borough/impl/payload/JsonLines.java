@@ -344,4 +344,11 @@ public final class JsonLines {
       Sources.release(source, cause);
     }
   }
+
+  /**
+   * An item that {@link JsonLines} neither encodes nor decodes.
+   *
+   * @param bytes one line that is not blank, without its line end
+   */
+  public record RawLine(Buffer bytes) {}
 }

@@ -143,4 +143,13 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
   public TurnRequest asTurn() {
     return new TurnRequest(inbound, message, leader, false, repeated, bytes, trigger, arrivedNanos);
   }
+
+  /** The outcome of a task, which waits for its turn. It is a batch of its own. */
+  public record EndedTask(Inbound<EndTask> inbound) implements Trigger {
+    @Override
+    public boolean refused(BoroughException failure) {
+      inbound.fail(failure);
+      return true;
+    }
+  }
 }

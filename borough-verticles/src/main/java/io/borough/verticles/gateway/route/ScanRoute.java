@@ -8,7 +8,7 @@ import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.borough.verticles.gateway.flow.StreamMemory;
 import io.borough.verticles.gateway.syntax.ByteEncoding;
 import io.borough.verticles.gateway.syntax.EntryJson;
-import io.borough.verticles.gateway.syntax.ValueWindow;
+import io.borough.verticles.gateway.syntax.EntryJson.ValueWindow;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -11,6 +11,7 @@ import io.borough.options.Consistency;
 import io.borough.options.OptionValues;
 import io.borough.options.RequestOptions;
 import io.borough.options.SweepOptions;
+import io.borough.verticles.gateway.syntax.EntryJson.ValueWindow;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;

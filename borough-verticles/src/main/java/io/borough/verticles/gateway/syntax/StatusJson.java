@@ -1,10 +1,14 @@
 package io.borough.verticles.gateway.syntax;
 
+import io.borough.impl.message.StatusMessages.AddressFigures;
+import io.borough.impl.message.StatusMessages.ApplicationFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.HandlerFigures;
 import io.borough.impl.message.StatusMessages.Latencies;
 import io.borough.impl.message.StatusMessages.LoadFigures;
 import io.borough.impl.message.StatusMessages.MemoryFigures;
 import io.borough.impl.message.StatusMessages.PartitionLoad;
+import io.borough.impl.message.StatusMessages.SendLoss;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.SplitFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
@@ -21,6 +25,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Writes the status of a cluster for one client, without the names of partitions that the client may not list. */
@@ -119,7 +124,7 @@ public final class StatusJson {
       json.put("certificateExpires", time(figures.certificate().expiresMs()));
     }
     if (figures.application() != null) {
-      json.mergeIn(ApplicationJson.of(figures.application(), allows));
+      json.mergeIn(of(figures.application(), allows));
     }
     return json.put("turns", load.turns()).put("failedTurns", load.failedTurns()).put("writes", load.writes())
         .put("reads", load.reads()).put("httpRequests", load.httpRequests()).put("httpErrors", load.httpErrors())
@@ -143,11 +148,38 @@ public final class StatusJson {
             .put("ageMs", turn.ageMs()).put("waiting", turn.waiting()));
   }
 
-  private static JsonArray array(Stream<JsonObject> items) {
+  private static JsonArray array(Stream<?> items) {
     return new JsonArray(items.toList());
   }
 
   private static String time(long ms) {
     return Instant.ofEpochMilli(ms).toString();
+  }
+
+  /** Writes a node's handlers, streams, addresses and workflows, without the patterns beyond a client's prefixes. */
+  private static JsonObject of(ApplicationFigures figures, BiPredicate<Permission, String> allows) {
+    Predicate<String> isShown = pattern -> allows.test(Permission.VIEW, pattern.replace("*", ""));
+    return new JsonObject()
+        .put("handlers",
+            array(figures.handlers().stream().filter(each -> isShown.test(each.pattern())).map(StatusJson::of)))
+        .put("streamsSending", figures.streamsSending()).put("streamsReceiving", figures.streamsReceiving())
+        .put("addresses",
+            array(figures.addresses().stream().filter(each -> isShown.test(each.pattern())).map(StatusJson::of)))
+        .put("lostSends", figures.lostSends()).put("losses", array(figures.losses().stream().map(StatusJson::of)))
+        .put("workflows", array(figures.workflows().stream().filter(isShown)));
+  }
+
+  private static JsonObject of(HandlerFigures handler) {
+    return JsonObject.of("pattern", handler.pattern(), "class", handler.className(), "instances", handler.instances(),
+        "openRequests", handler.openRequests(), "requests", handler.requests(), "failures", handler.failures());
+  }
+
+  private static JsonObject of(AddressFigures exposed) {
+    return JsonObject.of("address", exposed.address(), "pattern", exposed.pattern(),
+        "queuedSends", exposed.queuedSends());
+  }
+
+  private static JsonObject of(SendLoss loss) {
+    return JsonObject.of("address", loss.address(), "count", loss.count(), "ageMs", loss.ageMs(), "code", loss.code());
   }
 }

@@ -6,7 +6,9 @@ import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -80,4 +82,27 @@ final class LeadershipConfirmer {
   }
 
   private record Question(ReadIndexRound round, String peer) {}
+
+  /**
+   * The nodes whose last reply was late or missing: others are asked before them. Thread: one. Bound: past 256 nodes a
+   * new one replaces the oldest.
+   */
+  static final class SlowPeers {
+    private static final int MAX = 256;
+
+    private final Set<BusId> busIds = new LinkedHashSet<>();
+
+    boolean contains(BusId busId) {
+      return busIds.contains(busId);
+    }
+
+    /** Notes whether a node was slow. */
+    void note(BusId busId, boolean slow) {
+      if (!slow) {
+        busIds.remove(busId);
+      } else if (busIds.add(busId) && busIds.size() > MAX) {
+        busIds.remove(busIds.iterator().next());
+      }
+    }
+  }
 }

@@ -5,6 +5,7 @@ import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.shard.read.LeadershipConfirmer.SlowPeers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

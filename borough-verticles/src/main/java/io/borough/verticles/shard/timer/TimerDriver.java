@@ -23,9 +23,12 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -305,6 +308,48 @@ public final class TimerDriver {
     private void refused(List<DueTimer> batch) {
       queue.refused(batch);
       proceed();
+    }
+  }
+
+  /**
+   * The places of open batches of timers. A batch has its place until it ends, so quick timers run as fast as the
+   * machine ends them, with a short queue before the callers' requests.
+   *
+   * <p>A batch that is slow or refused frees its place after {@link #HELD_MS}. So actors that wait or hang keep no
+   * places from others, and their runner bounds their batches.
+   *
+   * <p>Thread: the event loop.
+   */
+  private static final class BatchPlaces {
+    static final long HELD_MS = 50;
+
+    private final Set<Place> held = new LinkedHashSet<>(); // the oldest first
+
+    /** The place of one batch. */
+    final class Place {
+      private final long takenMs;
+
+      private Place(long takenMs) {
+        this.takenMs = takenMs;
+      }
+
+      void free() {
+        held.remove(this);
+      }
+    }
+
+    /** Returns how many places are taken. */
+    int taken(long nowMs) {
+      for (Iterator<Place> oldest = held.iterator(); oldest.hasNext() && oldest.next().takenMs <= nowMs - HELD_MS;) {
+        oldest.remove();
+      }
+      return held.size();
+    }
+
+    Place take(long nowMs) {
+      Place place = new Place(nowMs);
+      held.add(place);
+      return place;
     }
   }
 }

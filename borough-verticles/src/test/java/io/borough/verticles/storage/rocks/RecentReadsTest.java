@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.storage.rocks.MultiGet.RecentReads;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
 import java.util.List;

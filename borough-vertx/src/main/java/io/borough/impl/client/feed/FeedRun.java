@@ -10,14 +10,17 @@ import io.borough.impl.client.feed.ShardSource.Page;
 import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.message.feed.ScanStart;
 import io.borough.impl.message.feed.SnapshotProgress;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
@@ -399,6 +402,41 @@ final class FeedRun implements ShardSource.Sink {
       snapshots.forEach(ShardSource::stop);
       ranged.values().forEach(ShardSource::stop);
       readAheads.forEach(ReadAhead::stop);
+    }
+  }
+
+  /** The changes of a page without the writes to those of {@link OwnPartitions} that a prefix does not name. */
+  private static final class ApplicationChanges implements Iterator<Change> {
+    private final String prefix;
+    private final Iterator<Change> all;
+    private Change next;
+    private boolean withinWrite;
+
+    ApplicationChanges(String prefix, Iterator<Change> all) {
+      this.prefix = prefix;
+      this.all = all;
+    }
+
+    @Override
+    public boolean hasNext() {
+      while (next == null && all.hasNext()) {
+        Change change = all.next();
+        boolean isWholeWrite = change.last() && !withinWrite; // a reader waits for the last change of a write
+        withinWrite = !change.last();
+        next = OwnPartitions.isFollowed(prefix, change.partition(), isWholeWrite ? change.key() : null)
+            || OwnPartitions.isSharedDataOfAll(prefix, change.partition()) ? change : null;
+      }
+      return next != null;
+    }
+
+    @Override
+    public Change next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      Change taken = next;
+      next = null;
+      return taken;
     }
   }
 }

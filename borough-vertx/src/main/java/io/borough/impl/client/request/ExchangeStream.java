@@ -16,7 +16,7 @@ import io.borough.impl.flow.PullStream;
 import io.borough.impl.flow.Sources;
 import io.borough.impl.payload.ExchangeHeader;
 import io.borough.impl.payload.JsonLines;
-import io.borough.impl.payload.RawLine;
+import io.borough.impl.payload.JsonLines.RawLine;
 import io.borough.impl.topology.NodeId;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;

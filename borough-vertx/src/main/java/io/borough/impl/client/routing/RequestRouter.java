@@ -5,6 +5,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.routing.RoutingTable.OwnTerms;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;

@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.routing.RoutingTable.OwnTerms;
 import io.borough.impl.command.Command;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;

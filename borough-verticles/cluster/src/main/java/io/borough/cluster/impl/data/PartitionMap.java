@@ -4,7 +4,7 @@ import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.ScanOptions;
-import io.borough.cluster.impl.data.KeyLookup.Found;
+import io.borough.Transaction;
 import io.borough.cluster.impl.value.EntryFormat;
 import io.borough.cluster.impl.value.EntryFormat.Encoded;
 import io.borough.cluster.impl.value.EntryFormat.Key;
@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collector;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A map that is one partition. What depends on a key's value is a transaction, and a listing is one scan. */
 final class PartitionMap<K, V> implements AsyncMap<K, V> {
@@ -210,5 +211,43 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
             ? refused.code().failure("a value of the class " + value.readBack().getClass().getTypeName()
                 + " cannot be stored: " + refused.getMessage(), refused)
             : failure));
+  }
+
+  /** One call's search for the entry of a key, among the places at which a key with its contents may have put it. */
+  private static final class KeyLookup {
+    private final Key key;
+
+    /**
+     * What the places of a key hold.
+     *
+     * @param place of the entry, or for a new one
+     * @param value of the entry; null if there is none
+     * @param duplicates the places of further entries, which the release with level 11 makes for equal keys
+     */
+    record Found(Buffer place, Buffer value, List<Buffer> duplicates) {}
+
+    KeyLookup(Key key) {
+      this.key = key;
+    }
+
+    Key key() {
+      return key;
+    }
+
+    /** Returns whether only the key's own place matters, so that a plain read or write needs no transaction. */
+    boolean isDirect() {
+      return key.places().size() == 1;
+    }
+
+    Future<Found> find(Transaction transaction) {
+      List<Future<Buffer>> reads = key.places().stream().map(transaction::get).toList();
+      return Future.all(reads).map(all -> {
+        List<Integer> taken =
+            IntStream.range(0, reads.size()).filter(i -> reads.get(i).result() != null).boxed().toList();
+        return taken.isEmpty() ? new Found(key.stored(), null, List.of())
+            : new Found(key.places().get(taken.get(0)), reads.get(taken.get(0)).result(),
+                taken.stream().skip(1).map(key.places()::get).toList());
+      });
+    }
   }
 }

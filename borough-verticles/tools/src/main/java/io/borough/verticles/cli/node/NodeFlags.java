@@ -18,6 +18,7 @@ import io.borough.verticles.cli.shell.OptionVariables;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -234,7 +235,7 @@ public final class NodeFlags {
     set(backupTo, options.getBackup()::setTo);
     set(backupEveryMs, options.getBackup()::setEveryMs);
     set(backupLogEveryMs, options.getBackup()::setLogEveryMs);
-    set(certificates, folder -> CertificateFolder.use(folder, options.getSecurity()));
+    set(certificates, folder -> useCertificates(folder, options.getSecurity()));
     set(tokens, file -> options.getSecurity().setTokensPath(file.toString()));
     if (insecure) {
       options.getSecurity().setInsecure(true);
@@ -319,5 +320,17 @@ public final class NodeFlags {
       case WRONG_CLUSTER -> "clusterName";
       default -> null;
     };
+  }
+
+  /**
+   * Sets the three paths from the folder of {@code --certificates}: as {@code borough ca issue} makes it, or a TLS
+   * Secret of Kubernetes. Links are not resolved, because Kubernetes renews a Secret by changing where they lead.
+   */
+  static void useCertificates(Path folder, SecurityOptions security) {
+    boolean isSecret = Files.exists(folder.resolve("tls.crt"))
+        && !Files.exists(folder.resolve(CertificateAuthority.CERTIFICATE));
+    security.setCertPath(folder.resolve(isSecret ? "tls.crt" : CertificateAuthority.CERTIFICATE).toString())
+        .setKeyPath(folder.resolve(isSecret ? "tls.key" : CertificateAuthority.KEY).toString())
+        .setTrustPath(folder.resolve(isSecret ? "ca.crt" : CertificateAuthority.TRUST).toString());
   }
 }

@@ -23,7 +23,7 @@ public final class TrialCertificate {
       throw new IOException("the certificate cannot be made: " + e.getMessage(), e);
     }
     SecurityOptions security = new SecurityOptions();
-    CertificateFolder.use(folder, security);
+    NodeFlags.useCertificates(folder, security);
     return security;
   }
 }
