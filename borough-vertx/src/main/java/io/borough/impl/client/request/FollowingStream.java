@@ -6,12 +6,12 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
-import io.borough.error.UnavailableException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.flow.Reading;
 import io.borough.impl.text.EscapingLog;
@@ -256,10 +256,10 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
     return switch (loss.code()) {
       case HANDLER_REFUSED -> hasMore(loss);
       case STOPPED -> nodeRuns.getAsBoolean(); // otherwise another node has stopped
-      case TIMEOUT, CONNECTION_LOST, LEADERSHIP_LOST, REPLY_HAD_STREAMS -> true; // whoever asks twice has two streams
+      case REPLY_HAD_STREAMS -> true; // whoever asks twice has two streams
       case NO_HANDLER, TURN_FAILED, ACTIVATION_FAILED, HANDLER_FAILED ->
           subscribed; // it has worked: nodes may be being replaced
-      default -> loss instanceof UnavailableException;
+      default -> RetryPolicy.breaksExchange(loss);
     };
   }
 
