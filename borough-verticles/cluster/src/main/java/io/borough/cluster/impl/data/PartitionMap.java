@@ -45,7 +45,7 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
     return shared.call(partition, () -> {
       KeyLookup lookup = lookUp(key);
       return (lookup.isDirect() ? partition.get(lookup.key().stored())
-          : partition.transact(transaction -> lookup.find(transaction).map(Found::value))).map(this::valueOf);
+          : partition.transact(transaction -> lookup.find(transaction).map(KeyLookup.Found::value))).map(this::valueOf);
     });
   }
 
@@ -214,9 +214,7 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
   }
 
   /** One call's search for the entry of a key, among the places at which a key with its contents may have put it. */
-  private static final class KeyLookup {
-    private final Key key;
-
+  private record KeyLookup(Key key) {
     /**
      * What the places of a key hold.
      *
@@ -225,14 +223,6 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
      * @param duplicates the places of further entries, which the release with level 11 makes for equal keys
      */
     record Found(Buffer place, Buffer value, List<Buffer> duplicates) {}
-
-    KeyLookup(Key key) {
-      this.key = key;
-    }
-
-    Key key() {
-      return key;
-    }
 
     /** Returns whether only the key's own place matters, so that a plain read or write needs no transaction. */
     boolean isDirect() {
