@@ -52,7 +52,7 @@ public class FrameBenchmark extends MicroBenchmark {
   @Benchmark
   @OperationsPerInvocation(CALLS)
   public final Buffer encode() {
-    FrameWriter frame = new FrameWriter(new BusId(busId), 1, 0);
+    FrameWriter frame = new FrameWriter(new BusId(busId), 1, 0, 0);
     long callId = 0;
     for (WriteRequest request : requests) {
       frame.call(++callId, TIMEOUT_MS, request);

@@ -34,11 +34,6 @@ public final class RequestLimit {
         options.hasMaxRequestsInFlight() ? 0 : memory.waitingRequests());
   }
 
-  /** Returns a limit without shared room. */
-  public static RequestLimit fixed(int perInstance) {
-    return new RequestLimit(perInstance, 0);
-  }
-
   public int perInstance() {
     return perInstance;
   }

@@ -94,17 +94,6 @@ public final class GatewayVerticle extends VerticleBase {
   private volatile int port = -1;
 
   /**
-   * Creates a gateway that binds the option {@code host}.
-   *
-   * @param node the node it serves
-   * @param options the node's options; reads {@code host}, {@code advertisedHost}, {@code httpPort}, {@code httpHosts},
-   *     {@code httpCors}, {@code httpConsole}, the sizes and {@code security}
-   */
-  public GatewayVerticle(GatewayNode node, BoroughOptions options) {
-    this(node, options, options.getHost(), null);
-  }
-
-  /**
    * Creates a gateway that binds an address and accepts {@code host} and {@code advertisedHost} as its names.
    *
    * @param address the IP address of the option {@code host}

@@ -11,11 +11,6 @@ public final class HttpLoad {
   private final LatencyHistogram latency = new LatencyHistogram();
   private final Consumer<Throwable> failures;
 
-  /** Creates sums that report no failures. */
-  public HttpLoad() {
-    this(failure -> { });
-  }
-
   /**
    * Creates the sums.
    *

@@ -31,11 +31,6 @@ import java.util.Set;
  * @see "docs/internals/decisions/0005-own-placement.md"
  */
 public record Planner(int redundancy, int maxMovesPerNode, int maxMovesPerCluster, boolean backsUpLog) {
-  /** Creates the planner of a cluster without log backups. */
-  public Planner(int redundancy, int maxMovesPerNode, int maxMovesPerCluster) {
-    this(redundancy, maxMovesPerNode, maxMovesPerCluster, false);
-  }
-
   /**
    * Returns the next ring, one epoch later, or nothing when no ring is better.
    *

@@ -118,11 +118,11 @@ final class ActorNode implements AutoCloseable {
     metrics = turns.metrics();
     turns.onChange(client.membership()::setPatterns);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
-        client.routes(), shard -> null, nodeId("n1"), handlers, turns, RequestLimit.fixed(100),
+        client.routes(), shard -> null, nodeId("n1"), handlers, turns, new RequestLimit(100, 0),
         vertx::getOrCreateContext)));
     kind = turns.addActors(PATTERN, actors, 1);
     deployment = await(vertx.deployVerticle(new ActorVerticle(client.handlerHost(), turns, kind,
-        new ActorOptions(options), RequestLimit.fixed(maxOpen)), options));
+        new ActorOptions(options), new RequestLimit(maxOpen, 0)), options));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
         .on(BeginTurn.class, begin -> {
           closedGates.incrementAndGet();

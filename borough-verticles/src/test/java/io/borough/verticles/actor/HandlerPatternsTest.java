@@ -64,7 +64,7 @@ class HandlerPatternsTest {
 
   private void deploy(String pattern) {
     await(vertx.deployVerticle(
-        new HandlerVerticle(node.turns.addHandlers(pattern).pool(), handler(pattern), RequestLimit.fixed(10))));
+        new HandlerVerticle(node.turns.addHandlers(pattern).pool(), handler(pattern), new RequestLimit(10, 0))));
   }
 
   private String ask(String partition) {

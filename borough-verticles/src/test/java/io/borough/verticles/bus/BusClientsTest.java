@@ -13,6 +13,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.transport.MessageType;
 import io.borough.impl.transport.OneHandler;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
@@ -54,8 +55,8 @@ class BusClientsTest {
     nodeVertx = await(ofNode.open());
     ofClient = new OwnVertx(options(authority.issue("c", "borough://clients/client/c")));
     Vertx clientVertx = await(ofClient.open(0, 0, List.of("127.0.0.1:" + ofNode.port())));
-    node = await(FrameMessenger.open(nodeVertx, CLUSTER, "c1", new StreamOptions()));
-    client = await(FrameMessenger.open(clientVertx, CLUSTER, "c1", new StreamOptions()));
+    node = await(Messengers.open(nodeVertx, CLUSTER, "c1", new StreamOptions()));
+    client = await(Messengers.open(clientVertx, CLUSTER, "c1", new StreamOptions()));
   }
 
   private static BoroughOptions options(SecurityOptions security) {

@@ -34,7 +34,7 @@ class BodyBoundsHttpTest {
   }
 
   private void deploy(BoroughOptions options) throws Exception {
-    GatewayVerticle gateway = new GatewayVerticle(node, options.setHttpPort(0));
+    GatewayVerticle gateway = Gateways.of(node, options.setHttpPort(0));
     await(vertx.deployVerticle(gateway));
     port = gateway.port();
   }

@@ -44,7 +44,7 @@ class ConsoleHttpTest {
   }
 
   private static int deploy(BoroughOptions options) {
-    GatewayVerticle gateway = new GatewayVerticle(new MemoryNode(), options.setHttpPort(0));
+    GatewayVerticle gateway = Gateways.of(new MemoryNode(), options.setHttpPort(0));
     await(vertx.deployVerticle(gateway));
     return gateway.port();
   }

@@ -25,7 +25,7 @@ class CrossSiteGuardTest {
   }
 
   private int status(BoroughOptions options, String... headers) throws Exception {
-    GatewayVerticle gateway = new GatewayVerticle(new MemoryNode(), options.setHttpPort(0));
+    GatewayVerticle gateway = Gateways.of(new MemoryNode(), options.setHttpPort(0));
     await(vertx.deployVerticle(gateway));
     try (RawHttp http = new RawHttp(gateway.port())) {
       return http.send("GET /ring HTTP/1.1\r\n" + String.join("\r\n", headers) + "\r\n\r\n").read().status();
@@ -63,7 +63,7 @@ class CrossSiteGuardTest {
 
   @Test
   void pagesOfNamedSitesAreLetInAndNoOthers() throws Exception {
-    GatewayVerticle gateway = new GatewayVerticle(new MemoryNode(), new BoroughOptions().setHttpPort(0)
+    GatewayVerticle gateway = Gateways.of(new MemoryNode(), new BoroughOptions().setHttpPort(0)
         .setHttpCors(List.of("https://app.example")).setSecurity(new SecurityOptions().setHttpToken("token")));
     await(vertx.deployVerticle(gateway));
     String page = "Origin: https://app.example";

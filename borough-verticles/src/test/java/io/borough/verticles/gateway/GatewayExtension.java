@@ -44,7 +44,7 @@ final class GatewayExtension implements BeforeEachCallback, AfterEachCallback {
     vertx = Vertx.vertx();
     ticker = new AdjustableTicker();
     node = new MemoryNode(budget, ticker);
-    gateway = new GatewayVerticle(node, options);
+    gateway = Gateways.of(node, options);
     await(vertx.deployVerticle(gateway));
   }
 

@@ -330,7 +330,7 @@ class HeededHeadersTest {
   /** A new route fails here until it has a sample, and with it the answers to all additions. */
   @Test
   void everyRouteHasASample() {
-    GatewayVerticle gateway = new GatewayVerticle(new MemoryNode(), new BoroughOptions().setHttpPort(0));
+    GatewayVerticle gateway = Gateways.of(new MemoryNode(), new BoroughOptions().setHttpPort(0));
     Vertx vertx = Vertx.vertx();
     try {
       await(vertx.deployVerticle(gateway));

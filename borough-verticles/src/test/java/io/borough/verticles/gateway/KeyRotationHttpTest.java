@@ -50,7 +50,7 @@ class KeyRotationHttpTest {
 
   private void startGateway() throws IOException {
     Path tokens = Files.writeString(folder.resolve("tokens"), "");
-    gateway = new GatewayVerticle(new MemoryNode(), new BoroughOptions().setHttpPort(0)
+    gateway = Gateways.of(new MemoryNode(), new BoroughOptions().setHttpPort(0)
         .setSecurity(new SecurityOptions().setJwtKeys(provider.url()).setTokensPath(tokens.toString())));
     await(vertx.deployVerticle(gateway));
   }

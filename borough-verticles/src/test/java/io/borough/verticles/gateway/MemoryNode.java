@@ -221,7 +221,7 @@ public final class MemoryNode implements GatewayNode {
 
   @Override
   public HttpLoad httpLoad() {
-    return new HttpLoad();
+    return new HttpLoad(failure -> { });
   }
 
   @Override

@@ -142,7 +142,7 @@ class OperatorHttpTest {
   void aTakenPortIsNamed() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       BoroughOptions options = new BoroughOptions().setHttpPort(taken.getLocalPort());
-      Future<String> deployed = gateway.vertx().deployVerticle(new GatewayVerticle(gateway.node(), options));
+      Future<String> deployed = gateway.vertx().deployVerticle(Gateways.of(gateway.node(), options));
       assertThatThrownBy(() -> deployed.await(20, SECONDS))
           .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.ADDRESS_IN_USE))
           .hasMessageContaining("httpPort").hasMessageContaining(String.valueOf(taken.getLocalPort()));
@@ -152,7 +152,7 @@ class OperatorHttpTest {
   @Test
   void anAddressOfAnotherMachineIsRefused() {
     BoroughOptions options = new BoroughOptions().setHttpPort(0).setHost("192.0.2.1");
-    Future<String> deployed = gateway.vertx().deployVerticle(new GatewayVerticle(gateway.node(), options));
+    Future<String> deployed = gateway.vertx().deployVerticle(Gateways.of(gateway.node(), options));
     assertThatThrownBy(() -> deployed.await(20, SECONDS))
         .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_OPTION))
         .hasMessageContaining("192.0.2.1");

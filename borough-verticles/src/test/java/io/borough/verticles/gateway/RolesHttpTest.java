@@ -46,7 +46,7 @@ class RolesHttpTest {
     cartToken = add(file, new Grant("shop", EnumSet.of(AccessRole.WRITER, AccessRole.CALLER),
         List.of("cart/", "x", ".view/cart-")));
     dotToken = add(file, new Grant("dots", EnumSet.of(AccessRole.WRITER), List.of(".", ".view")));
-    gateway = new GatewayVerticle(NODE, new BoroughOptions().setHttpPort(0)
+    gateway = Gateways.of(NODE, new BoroughOptions().setHttpPort(0)
         .setSecurity(new SecurityOptions().setTokensPath(file.toString())));
     vertx.deployVerticle(gateway).onComplete(test.succeedingThenComplete());
   }

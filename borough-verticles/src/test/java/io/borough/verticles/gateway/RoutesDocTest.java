@@ -25,7 +25,7 @@ class RoutesDocTest {
 
   @Test
   void theTableHasEveryRouteWithItsMethods(Vertx vertx) throws IOException {
-    GatewayVerticle gateway = new GatewayVerticle(new MemoryNode(), new BoroughOptions().setHttpPort(0));
+    GatewayVerticle gateway = Gateways.of(new MemoryNode(), new BoroughOptions().setHttpPort(0));
     await(vertx.deployVerticle(gateway));
 
     List<String> listed = new ArrayList<>();

@@ -59,7 +59,7 @@ class WebTokensHttpTest {
     published.remove("d");
     Path file = Files.writeString(folder.resolve("keys"),
         new JsonObject().put("keys", new JsonArray().add(published)).encode());
-    gateway = new GatewayVerticle(new MemoryNode(), new BoroughOptions().setHttpPort(0).setSecurity(
+    gateway = Gateways.of(new MemoryNode(), new BoroughOptions().setHttpPort(0).setSecurity(
         new SecurityOptions().setJwtKeys(file.toString()).setJwtIssuer("https://id.example")));
     vertx.deployVerticle(gateway).onComplete(test.succeedingThenComplete());
   }
@@ -144,7 +144,7 @@ class WebTokensHttpTest {
     Path file = Files.writeString(Files.createTempFile(folder, "bad", ""), content);
     BoroughOptions options = new BoroughOptions().setHttpPort(0)
         .setSecurity(new SecurityOptions().setJwtKeys(file.toString()));
-    assertThatThrownBy(() -> await(vertx.deployVerticle(new GatewayVerticle(new MemoryNode(), options))))
+    assertThatThrownBy(() -> await(vertx.deployVerticle(Gateways.of(new MemoryNode(), options))))
         .hasMessageContaining("security.jwtKeys: " + file).hasMessageNotContaining("secret");
   }
 }

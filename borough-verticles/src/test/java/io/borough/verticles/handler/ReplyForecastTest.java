@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.memory.ByteBudget;
@@ -107,7 +108,7 @@ class ReplyForecastTest {
 
   @Test
   void aBurstForAHandlerThatAnswersLaterIsRefusedOnceItsRepliesHaveFoundNoRoom(Vertx vertx) {
-    ClientRuntime client = new ClientRuntime(new BoroughOptions());
+    ClientRuntime client = new ClientRuntime(new BoroughOptions(), Ticker.SYSTEM, NodeClock.SYSTEM);
     await(client.open(vertx, "c1"));
     try {
       HandlerPool handlers = leadOnlyShard(vertx, client);
@@ -146,7 +147,7 @@ class ReplyForecastTest {
     HandlerPool handlers = new HandlerPool(Ticker.SYSTEM, forecast);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
         client.routes(), shard -> null, self.nodeId(), handlers, new DeploymentRegistry(Ticker.SYSTEM),
-        RequestLimit.fixed(MAX_OPEN), vertx::getOrCreateContext)));
+        new RequestLimit(MAX_OPEN, 0), vertx::getOrCreateContext)));
     return handlers;
   }
 }

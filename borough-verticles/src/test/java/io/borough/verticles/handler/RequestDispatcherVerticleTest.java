@@ -87,7 +87,7 @@ class RequestDispatcherVerticleTest {
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
     front = new RequestDispatcherVerticle(client.handlerHost(), client.membership(), client.routes(), shard -> null,
-        nodeId("n1"), handlers, new DeploymentRegistry(ticker), RequestLimit.fixed(MAX_OPEN),
+        nodeId("n1"), handlers, new DeploymentRegistry(ticker), new RequestLimit(MAX_OPEN, 0),
         vertx::getOrCreateContext);
     vertx.deployVerticle(front)
         .onSuccess(id -> handlers.setFunction(this::serve))
@@ -273,7 +273,7 @@ class RequestDispatcherVerticleTest {
         }
         return Future.succeededFuture();
       }
-    }, RequestLimit.fixed(MAX_OPEN)), new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
+    }, new RequestLimit(MAX_OPEN, 0)), new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
     Future<Payload> first = ask("a");
     begun.await();
     Future<Payload> second = ask("b");

@@ -13,6 +13,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.info.NodeState;
 import io.borough.options.StreamOptions;
 import io.borough.testing.UnitTest;
@@ -36,7 +37,7 @@ class LivePeersTest {
 
   @Test
   void aPeerIsOutdatedWhileItAnnouncesAnEarlierLifeThanTheRingHas(Vertx vertx) {
-    FrameMessenger messenger = await(FrameMessenger.open(vertx, "borough", "c", new StreamOptions()));
+    FrameMessenger messenger = await(Messengers.open(vertx, "borough", "c", new StreamOptions()));
     Membership membership = await(Membership.open(vertx, messenger));
     RoutingTable routes = new RoutingTable(messenger.busId(), messenger.ticker());
     LivePeers peers = new LivePeers(membership, routes);

@@ -298,7 +298,7 @@ class PlacementVerticleTest {
       assertThat(change.expected()).containsExactly(nodeId("a"));
       assertThat(change.next()).containsExactly(A, B);
     });
-    assertThat(bus.sent(MoveCompleted.class)).contains(new MoveCompleted(SHARD, 2, nodeIds("a", "b")));
+    assertThat(bus.sent(MoveCompleted.class)).contains(new MoveCompleted(SHARD, 2, nodeIds("a", "b"), false));
   }
 
   @Test

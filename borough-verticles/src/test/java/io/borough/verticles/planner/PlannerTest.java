@@ -131,7 +131,7 @@ class PlannerTest {
       int perNode = values.between(1, 3);
       int perCluster = values.between(1, 6);
       Random random = values.random();
-      Planner planner = new Planner(redundancy, perNode, perCluster);
+      Planner planner = new Planner(redundancy, perNode, perCluster, false);
       Ring ring = founded(node(1, "", 1), shards);
       int nodes = 1;
       for (int next : new int[] {1, 2, 3, 5}) {
@@ -162,7 +162,7 @@ class PlannerTest {
       for (int i = 2; i <= nodes; i++) {
         ring = ring.withNode(node(i, "", 1));
       }
-      Ring end = converge(new Planner(redundancy, 1, 4), ring, values.random());
+      Ring end = converge(new Planner(redundancy, 1, 4, false), ring, values.random());
       Map<NodeId, Integer> replicas = new HashMap<>();
       end.nodes().forEach(node -> replicas.put(node.nodeId(), 0));
       end.shards().forEach(row -> row.replicas().forEach(id -> replicas.merge(id, 1, Integer::sum)));
@@ -190,7 +190,7 @@ class PlannerTest {
       for (int i = 2; i <= 9; i++) {
         ring = ring.withNode(node(i, "z" + i % zones, 1));
       }
-      Ring end = converge(new Planner(redundancy, 2, 4), ring, values.random());
+      Ring end = converge(new Planner(redundancy, 2, 4, false), ring, values.random());
       for (RingShard row : end.shards()) {
         long distinct = row.replicas().stream().map(id -> end.node(id).zone()).distinct().count();
         assertThat(distinct).isEqualTo(Math.min(zones, redundancy + 1));
@@ -211,7 +211,7 @@ class PlannerTest {
         total += weight;
         ring = ring.withNode(node(i, "", weight));
       }
-      Ring end = converge(new Planner(1, 2, 4), ring, random);
+      Ring end = converge(new Planner(1, 2, 4, false), ring, random);
       for (RingNode node : end.nodes()) {
         long held = end.shards().stream().filter(row -> row.replicas().contains(node.nodeId())).count();
         double share = 2 * (shards + 1.0) * node.weight() / total;
@@ -225,7 +225,7 @@ class PlannerTest {
   /** A move to a node that cannot be heard would only stand in the way of others. */
   @Test
   void onlyNodesThatAreUpAndHeardAreGivenReplicas() {
-    Planner planner = new Planner(2, 1, 4);
+    Planner planner = new Planner(2, 1, 4, false);
     Ring ring = founded(node(1, "", 1), 3).withNode(node(2, "", 1).withState(NodeState.JOINING))
         .withNode(node(3, "", 1).withState(NodeState.DOWN)).withNode(node(4, "", 1));
     assertThat(planner.next(ring, nodeIdSet("n1", "n2", "n3"), Set.of())).isEmpty();
@@ -237,7 +237,7 @@ class PlannerTest {
   /** What leaves a node must be somewhere else first; and with nowhere to go, the shard goes on with fewer. */
   @Test
   void aNodeThatIsToLeaveIsReplacedOrDoneWithout() {
-    Planner planner = new Planner(2, 4, 16);
+    Planner planner = new Planner(2, 4, 16, false);
     Ring ring = founded(node(1, "", 1), 2);
     for (int i = 2; i <= 4; i++) {
       ring = ring.withNode(node(i, "", 1));
@@ -256,7 +256,7 @@ class PlannerTest {
   /** A node that is only away comes back with its copies; one that is gone is replaced where another can hold them. */
   @Test
   void aNodeThatIsGoneIsReplaced() {
-    Planner planner = new Planner(2, 1, 4);
+    Planner planner = new Planner(2, 1, 4, false);
     Ring ring = founded(node(1, "", 1), 3);
     for (int i = 2; i <= 4; i++) {
       ring = ring.withNode(node(i, "", 1));
@@ -277,7 +277,7 @@ class PlannerTest {
   /** When many are missing they are likelier cut off than lost. */
   @Test
   void nothingIsReplacedWhileMoreThanAThirdOfTheNodesIsMissing() {
-    Planner planner = new Planner(2, 1, 4);
+    Planner planner = new Planner(2, 1, 4, false);
     Ring ring = founded(node(1, "", 1), 3);
     for (int i = 2; i <= 5; i++) {
       ring = ring.withNode(node(i, "", 1));
@@ -295,7 +295,7 @@ class PlannerTest {
   void aNodeIsGivenNothingOfWhatItHasYetToDelete() {
     Ring ring = founded(node(1, "", 1), 1).withNode(node(2, "", 1));
     Ring buried = ring.withTombstones(List.of(new Tombstone(SHARD, ring.shard(SHARD).groupId(), nodeId("n2"), 1)));
-    Ring next = new Planner(2, 4, 16).next(buried, ids(ring), Set.of()).orElseThrow();
+    Ring next = new Planner(2, 4, 16, false).next(buried, ids(ring), Set.of()).orElseThrow();
     assertThat(next.shard(ShardId.SYSTEM).move()).isNotNull();
     assertThat(next.shard(SHARD).move()).isNull();
   }
@@ -303,7 +303,7 @@ class PlannerTest {
   /** Its actors are deployed later, or by mistake not at all: it refuses the requests to their partitions. */
   @Test
   void aNodeWithoutSomeActorsLeadsOnlyWhereNoOtherCan() {
-    Planner planner = new Planner(2, 4, 16);
+    Planner planner = new Planner(2, 4, 16, false);
     Ring three = founded(node(1, "", 1), 6).withNode(node(2, "", 1)).withNode(node(3, "", 1));
     Ring ring = converge(planner, three, new Random(1));
     Ring next = planner.next(ring, ids(ring), Set.of(), Set.of(), nodeIdSet("n2")).orElseThrow();
@@ -320,7 +320,7 @@ class PlannerTest {
   /** Its disk is full, for example: the next best node gets the replica, and it gets other shards. */
   @Test
   void aNodeThatCouldNotTakeAShardIsNotGivenItForAWhile() {
-    Planner planner = new Planner(1, 4, 16);
+    Planner planner = new Planner(1, 4, 16, false);
     Ring ring = founded(node(1, "", 1), 1).withNode(node(2, "", 1)).withNode(node(3, "", 1));
     NodeId first = planner.next(ring, ids(ring), Set.of()).orElseThrow().shard(SHARD).move().add();
     Set<FailedTarget> failed = Set.of(new FailedTarget(SHARD, first));
@@ -340,7 +340,7 @@ class PlannerTest {
       ring = ring.withShard(ring.shard(ShardId.of(shard)).withReplicas(nodeIds("n1", "n2", "n3")));
     }
     ring = ring.withNode(ring.node(nodeId("n2")).withState(NodeState.DOWN));
-    Ring next = new Planner(1, 4, 16).next(ring, nodeIdSet("n1", "n3"), Set.of()).orElseThrow();
+    Ring next = new Planner(1, 4, 16, false).next(ring, nodeIdSet("n1", "n3"), Set.of()).orElseThrow();
     assertThat(next.shards()).allMatch(row -> new ShardMove(null, nodeId("n2")).equals(row.move()));
   }
 
@@ -350,7 +350,7 @@ class PlannerTest {
     Trials.run(25, values -> {
       int shards = values.between(1, 40);
       int zones = values.between(1, 3);
-      new PlannerSimulation(new Planner(2, 2, 8), shards, zones, 12, values.seed()).run(30);
+      new PlannerSimulation(new Planner(2, 2, 8, false), shards, zones, 12, values.seed()).run(30);
     });
   }
 
@@ -358,7 +358,7 @@ class PlannerTest {
   @LongTest
   void aLargeClusterComesToRestInBalance() {
     long seed = Seeds.forTest();
-    System.out.println(new PlannerSimulation(new Planner(2, 4, 200), 10_000, 5, 1_000, seed).run(12));
+    System.out.println(new PlannerSimulation(new Planner(2, 4, 200, false), 10_000, 5, 1_000, seed).run(12));
   }
 
   /** Nothing can be added to a group without a majority. */
@@ -368,7 +368,7 @@ class PlannerTest {
     ring = ring.withShard(ring.shard(ShardId.of(0)).withReplicas(nodeIds("n1", "n2")));
     ring = ring.withShard(ring.shard(SHARD).withReplicas(nodeIds("n1", "n2")));
     Ring lacking = ring;
-    Planner planner = new Planner(2, 2, 4);
+    Planner planner = new Planner(2, 2, 4, false);
     Set<NodeId> three = nodeIdSet("n2", "n3", "n4"); // who could hold it, but one of two can agree
     Optional<Ring> without = planner.next(ring, three, Set.of());
     assertThat(without.orElse(lacking).shards()).allMatch(row -> row.move() == null);
@@ -379,14 +379,14 @@ class PlannerTest {
   @Test
   void theSystemShardGrowsFirst() {
     Ring ring = founded(node(1, "", 1), 3).withNode(node(2, "", 1));
-    Ring next = new Planner(2, 1, 4).next(ring, ids(ring), Set.of()).orElseThrow();
+    Ring next = new Planner(2, 1, 4, false).next(ring, ids(ring), Set.of()).orElseThrow();
     assertThat(next.shard(ShardId.SYSTEM).move()).isEqualTo(new ShardMove(nodeId("n2"), null));
   }
 
   /** While a node is down others lead, and after its return it leads its share again. */
   @Test
   void leadersAreSpreadOverTheNodesThatAreUp() {
-    Planner planner = new Planner(2, 4, 16);
+    Planner planner = new Planner(2, 4, 16, false);
     Ring ring = founded(node(1, "", 1), 6).withNode(node(2, "", 1)).withNode(node(3, "", 1));
     ring = converge(planner, ring, new Random(1));
     assertThat(leaders(ring).values()).containsOnly(2);
@@ -403,7 +403,7 @@ class PlannerTest {
   /** Each blip of a node would be two changes of the ring, and a leader that goes and comes. */
   @Test
   void nothingIsPlannedForANodeThatIsAwayForAMoment() {
-    Planner planner = new Planner(2, 4, 16);
+    Planner planner = new Planner(2, 4, 16, false);
     Ring ring = founded(node(1, "", 1), 6);
     for (int i = 2; i <= 4; i++) {
       ring = ring.withNode(node(i, "", 1));
@@ -419,7 +419,7 @@ class PlannerTest {
   /** Five copies, one node dead and nowhere to rebuild its replicas: the node that leaves need not wait for that. */
   @Test
   void aNodeLeavesAlthoughTheReplicasOfADeadOneCannotBeRebuilt() {
-    Planner planner = new Planner(4, 1, 8);
+    Planner planner = new Planner(4, 1, 8, false);
     Ring ring = founded(node(1, "", 1), 3);
     for (int i = 2; i <= 5; i++) {
       ring = ring.withNode(node(i, "", 1));
@@ -439,7 +439,7 @@ class PlannerTest {
   /** It takes no part in the moves that rebuild its replicas elsewhere, so its limit is none. */
   @Test
   void theReplicasOfADeadNodeAreRebuiltOnSeveralNodesAtOnce() {
-    Planner planner = new Planner(2, 1, 4);
+    Planner planner = new Planner(2, 1, 4, false);
     Ring ring = founded(node(1, "", 1), 12);
     for (int i = 2; i <= 8; i++) {
       ring = ring.withNode(node(i, "", 1));
@@ -463,7 +463,7 @@ class PlannerTest {
     ring = ring.withShard(ring.shard(SHARD).withReplicas(nodeIds("n1", "n2")));
     ring = ring.withShard(ring.shard(ShardId.of(2)).withReplicas(nodeIds("n1", "n2")));
     ring = ring.withShard(ring.shard(ShardId.of(3)).withReplicas(nodeIds("n2", "n3")));
-    Ring next = new Planner(1, 1, 0).next(ring, ids(ring), Set.of()).orElseThrow(); // leaders alone
+    Ring next = new Planner(1, 1, 0, false).next(ring, ids(ring), Set.of()).orElseThrow(); // leaders alone
     assertThat(leaders(next).values()).containsOnly(1);
   }
 
@@ -479,7 +479,7 @@ class PlannerTest {
     }
     SplitPlan splits = new SplitPlan(64, 0);
     while (true) {
-      ring = converge(new Planner(ring.redundancy(), 1, 4), ring, random);
+      ring = converge(new Planner(ring.redundancy(), 1, 4, false), ring, random);
       splits.observe(ring, 0);
       Optional<SplitPlan.Step> next = splits.next(ring, ids(ring), List.of(), 0);
       if (next.isEmpty()) {
@@ -540,7 +540,7 @@ class PlannerTest {
       Ring ring = grown(splittable(founded, 4), nodes, 1, random);
       for (int splits = 0; splits < 8; splits++) {
         Ring split = SplitRings.split(ring, ShardId.of(1 + random.nextInt(founded + splits)));
-        ring = converge(new Planner(4, 1, 4), split, random);
+        ring = converge(new Planner(4, 1, 4, false), split, random);
         int whole = founded * 256;
         Queue<Long> best = new PriorityQueue<>(Collections.nCopies(nodes, 0L));
         split.shards().stream().skip(1).map(row -> Math.round(whole * SplitRings.share(split, row.shard())))
@@ -561,7 +561,7 @@ class PlannerTest {
         for (int splits = random.nextInt(4); splits > 0; splits--) {
           ring = SplitRings.split(ring, ShardId.of(1 + random.nextInt(ring.shards().size() - 1)));
         }
-        ring = converge(new Planner(ring.redundancy(), 1, 4), ring, random); // fails if there is no end
+        ring = converge(new Planner(ring.redundancy(), 1, 4, false), ring, random); // fails if there is no end
       }
     });
   }
@@ -575,7 +575,7 @@ class PlannerTest {
     }
     ring = ring.withShards(ring.shards().stream().map(row ->
         row.withReplicas(row.shard().number() < 3 ? nodeIds("n1", "n2", "n3") : nodeIds("n4", "n5", "n6"))).toList());
-    Ring end = converge(new Planner(2, 1, 4), ring, new Random(1));
+    Ring end = converge(new Planner(2, 1, 4, false), ring, new Random(1));
     assertThat(leaders(end).values()).containsOnly(1);
     assertThat(end.shards()).filteredOn(row -> row.replicas().containsAll(nodeIds("n4", "n5", "n6")))
         .as("one move is enough").hasSize(3);
@@ -587,7 +587,7 @@ class PlannerTest {
     for (int i = 9; i > 1; i--) {
       ring = ring.withNode(node(i, "", 1));
     }
-    Planner planner = new Planner(2, 1, 4);
+    Planner planner = new Planner(2, 1, 4, false);
     assertThat(planner.next(ring, ids(ring), Set.of())).isEqualTo(
         planner.next(ring, new HashSet<>(List.copyOf(ids(ring))), Set.of()));
   }
@@ -602,7 +602,7 @@ class PlannerTest {
     }
     ring = new Ring("borough", "c", 1, nodes, ring.shards().stream().map(row -> new RingShard(row.shard(),
         row.arcStart(), row.groupId(), 1, nodeId("n1001"), nodeIds("n1001"), null)).toList(), List.of());
-    Planner planner = new Planner(2, 64, 1_024);
+    Planner planner = new Planner(2, 64, 1_024, false);
     long began = System.nanoTime();
     int steps = 0;
     long longest = 0;

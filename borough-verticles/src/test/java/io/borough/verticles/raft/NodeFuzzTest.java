@@ -15,6 +15,7 @@ import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.MessageType;
 import io.borough.impl.transport.MessageType.Sender;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
@@ -62,7 +63,7 @@ class NodeFuzzTest {
     try {
       await(node.start());
       String clusterId = await(node.ring()).clusterId();
-      FrameMessenger peer = await(FrameMessenger.open(vertx, options.getClusterName(), clusterId, options.getStream()));
+      FrameMessenger peer = await(Messengers.open(vertx, options.getClusterName(), clusterId, options.getStream()));
       Membership members = await(Membership.open(vertx, peer));
       members.setSelf(new NodeAnnouncement(peer.busId(), false,
           new RingNode(new NodeId("peer"), "", "h", 0, 0, 0, -1, "", 1, NodeState.UP), clusterId, List.of(), true));

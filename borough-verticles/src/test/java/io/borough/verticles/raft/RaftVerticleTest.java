@@ -236,9 +236,10 @@ class RaftVerticleTest {
         .isInstanceOfSatisfying(UnavailableException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL)));
     assertThat(node.get("k")).isNotNull();
     long term = node.state().term();
-    assertCode(node.answer(new BeginTurn(TestNode.SHARD, TestNode.PARTITION, term, false, 60_000)),
+    assertCode(node.answer(new BeginTurn(TestNode.SHARD, TestNode.PARTITION, term, false, 60_000, false)),
         ErrorCode.DISK_FULL);
-    TurnBegun reading = (TurnBegun) node.call(new BeginTurn(TestNode.SHARD, TestNode.PARTITION, term, true, 60_000));
+    TurnBegun reading =
+        (TurnBegun) node.call(new BeginTurn(TestNode.SHARD, TestNode.PARTITION, term, true, 60_000, false));
     node.call(new EndTurn(TestNode.SHARD, TestNode.PARTITION, reading.turn()));
   }
 

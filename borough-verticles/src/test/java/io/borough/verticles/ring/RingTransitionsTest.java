@@ -116,7 +116,7 @@ class RingTransitionsTest {
 
   @Test
   void aMoveEndsWhenTheGroupIsAsItWanted() {
-    MoveCompleted report = new MoveCompleted(SHARD, 2, nodeIds("n2", "n1"));
+    MoveCompleted report = new MoveCompleted(SHARD, 2, nodeIds("n2", "n1"), false);
     Ring done = RingTransitions.reported(moving, report);
     assertThat(done.shard(SHARD).replicas()).containsExactly(nodeId("n1"), nodeId("n2")); // the preferred leader stays
     assertThat(done.shard(SHARD).move()).isNull();
@@ -127,20 +127,21 @@ class RingTransitionsTest {
   /** A leader that was deposed long ago must not turn a row back. */
   @Test
   void aReportOfAnotherEpochChangesNothing() {
-    assertReportFails(moving, new MoveCompleted(SHARD, 1, nodeIds("n1", "n2")), ErrorCode.STALE_EPOCH);
-    assertReportFails(moving, new MoveCompleted(SHARD, 2, nodeIds("n1")), ErrorCode.STALE_EPOCH);
-    assertReportFails(moving, new MoveCompleted(SHARD, 2, nodeIds("n1", "n3")), ErrorCode.STALE_EPOCH);
-    assertReportFails(moving, new MoveCompleted(ShardId.of(7), 2, nodeIds("n1")), ErrorCode.NOT_FOUND);
+    assertReportFails(moving, new MoveCompleted(SHARD, 1, nodeIds("n1", "n2"), false), ErrorCode.STALE_EPOCH);
+    assertReportFails(moving, new MoveCompleted(SHARD, 2, nodeIds("n1"), false), ErrorCode.STALE_EPOCH);
+    assertReportFails(moving, new MoveCompleted(SHARD, 2, nodeIds("n1", "n3"), false), ErrorCode.STALE_EPOCH);
+    assertReportFails(moving, new MoveCompleted(ShardId.of(7), 2, nodeIds("n1"), false), ErrorCode.NOT_FOUND);
   }
 
   /** Otherwise a target that died before it was added would keep its shard from growing for ever. */
   @Test
   void aMoveToANodeThatIsDownIsGivenUpOnlyWhileTheGroupIsAsBefore() {
     Ring down = RingTransitions.down(moving, nodeIds("n2"));
-    Ring given = RingTransitions.reported(down, new MoveCompleted(SHARD, 2, nodeIds("n1")));
+    Ring given = RingTransitions.reported(down, new MoveCompleted(SHARD, 2, nodeIds("n1"), false));
     assertThat(given.shard(SHARD).move()).isNull();
     assertThat(given.shard(SHARD).replicas()).containsExactly(nodeId("n1"));
-    assertThat(RingTransitions.reported(down, new MoveCompleted(SHARD, 2, nodeIds("n1", "n2"))).shard(SHARD).replicas())
+    assertThat(RingTransitions.reported(down, new MoveCompleted(SHARD, 2, nodeIds("n1", "n2"), false)).shard(SHARD)
+        .replicas())
         .containsExactly(nodeId("n1"), nodeId("n2"));
   }
 
@@ -176,7 +177,7 @@ class RingTransitionsTest {
     assertThat(RingTransitions.reported(ring, new MoveCompleted(SHARD, 2, nodeIds("n1"), true)).tombstones())
         .containsExactly(target);
     Ring down = RingTransitions.down(ring, nodeIds("n2"));
-    assertThat(RingTransitions.reported(down, new MoveCompleted(SHARD, 2, nodeIds("n1"))).tombstones())
+    assertThat(RingTransitions.reported(down, new MoveCompleted(SHARD, 2, nodeIds("n1"), false)).tombstones())
         .containsExactly(target);
 
     Ring replacing = ring.withShard(
@@ -197,7 +198,7 @@ class RingTransitionsTest {
   void aTargetThatBecameAVoterAfterAllEndsTheMoveToAnotherNode() {
     Ring ring = moving.withNode(node("n3"));
     ring = ring.withTombstones(List.of(new Tombstone(SHARD, ring.shard(SHARD).groupId(), nodeId("n3"), 1)));
-    Ring taken = RingTransitions.reported(ring, new MoveCompleted(SHARD, 2, nodeIds("n1", "n3")));
+    Ring taken = RingTransitions.reported(ring, new MoveCompleted(SHARD, 2, nodeIds("n1", "n3"), false));
     assertThat(taken.shard(SHARD).replicas()).containsExactly(nodeId("n1"), nodeId("n3"));
     assertThat(taken.shard(SHARD).move()).isNull();
     assertThat(taken.tombstones()).isEmpty();
@@ -208,7 +209,7 @@ class RingTransitionsTest {
     RingShard row = two.shard(SHARD);
     Tombstone other = new Tombstone(ShardId.SYSTEM, new UUID(1, 1), nodeId("n2"), 1);
     Ring givenUp = two.withTombstones(List.of(new Tombstone(SHARD, row.groupId(), nodeId("n2"), row.epoch()), other));
-    Ring taken = RingTransitions.reported(givenUp, new MoveCompleted(SHARD, row.epoch(), nodeIds("n1", "n2")));
+    Ring taken = RingTransitions.reported(givenUp, new MoveCompleted(SHARD, row.epoch(), nodeIds("n1", "n2"), false));
     assertThat(taken.shard(SHARD).replicas()).containsExactly(nodeId("n1"), nodeId("n2"));
     assertThat(taken.tombstones()).containsExactly(other);
   }
@@ -248,10 +249,11 @@ class RingTransitionsTest {
   /** The group is what really is: a change that was given up may have come through after all. */
   @Test
   void aReplicaThatTheRowDoesNotHaveIsTakenOver() {
-    assertThat(RingTransitions.reported(two, new MoveCompleted(SHARD, 1, nodeIds("n1", "n2"))).shard(SHARD).replicas())
+    assertThat(RingTransitions.reported(two, new MoveCompleted(SHARD, 1, nodeIds("n1", "n2"), false)).shard(SHARD)
+        .replicas())
         .containsExactly(nodeId("n1"), nodeId("n2"));
-    assertReportFails(two, new MoveCompleted(SHARD, 1, nodeIds("n1", "n9")), ErrorCode.STALE_EPOCH);
-    assertReportFails(two, new MoveCompleted(SHARD, 1, nodeIds("n2")), ErrorCode.STALE_EPOCH);
+    assertReportFails(two, new MoveCompleted(SHARD, 1, nodeIds("n1", "n9"), false), ErrorCode.STALE_EPOCH);
+    assertReportFails(two, new MoveCompleted(SHARD, 1, nodeIds("n2"), false), ErrorCode.STALE_EPOCH);
   }
 
   /** With fewer of the replicas it may be an old copy of a folder, for which the real group must not be deleted. */
@@ -274,7 +276,7 @@ class RingTransitionsTest {
   }
 
   private static void assertTakenOverWithHalf(Ring ring, RingShard row, List<NodeId> voters) {
-    MoveCompleted report = new MoveCompleted(SHARD, row.epoch(), voters);
+    MoveCompleted report = new MoveCompleted(SHARD, row.epoch(), voters, false);
     if (voters.stream().filter(row.replicas()::contains).count() < 2) {
       assertReportFails(ring, report, ErrorCode.STALE_EPOCH);
       return;
@@ -289,7 +291,7 @@ class RingTransitionsTest {
   @Test
   void aVoterThatHasLeftIsDrainedAgain() {
     Ring left = two.withNode(B.withState(NodeState.LEFT));
-    Ring taken = RingTransitions.reported(left, new MoveCompleted(SHARD, 1, nodeIds("n1", "n2")));
+    Ring taken = RingTransitions.reported(left, new MoveCompleted(SHARD, 1, nodeIds("n1", "n2"), false));
     assertThat(taken.node(nodeId("n2")).state()).isEqualTo(NodeState.DRAINING);
   }
 
@@ -304,9 +306,9 @@ class RingTransitionsTest {
   void aMoveLeavesATombstoneForWhomItTookOut() {
     Ring three = two.withNode(node("n3"));
     Ring from = three.withShard(three.shard(SHARD).withMove(new ShardMove(nodeId("n3"), nodeId("n1"))));
-    assertReportFails(from, new MoveCompleted(SHARD, 2, nodeIds("n1")), ErrorCode.STALE_EPOCH);
-    assertReportFails(from, new MoveCompleted(SHARD, 2, nodeIds("n1", "n3")), ErrorCode.STALE_EPOCH);
-    Ring done = RingTransitions.reported(from, new MoveCompleted(SHARD, 2, nodeIds("n3")));
+    assertReportFails(from, new MoveCompleted(SHARD, 2, nodeIds("n1"), false), ErrorCode.STALE_EPOCH);
+    assertReportFails(from, new MoveCompleted(SHARD, 2, nodeIds("n1", "n3"), false), ErrorCode.STALE_EPOCH);
+    Ring done = RingTransitions.reported(from, new MoveCompleted(SHARD, 2, nodeIds("n3"), false));
     assertThat(done.shard(SHARD).replicas()).containsExactly(nodeId("n3"));
     assertThat(done.shard(SHARD).founder()).isNull();
     Tombstone tombstone = new Tombstone(SHARD, done.shard(SHARD).groupId(), nodeId("n1"), 3);
@@ -322,11 +324,12 @@ class RingTransitionsTest {
     Ring three = two.withNode(node("n3"));
     Ring moved = three.withShard(three.shard(SHARD).withMove(new ShardMove(nodeId("n3"), nodeId("n1"))));
     Ring from = RingTransitions.down(moved, nodeIds("n3"));
-    Ring both = RingTransitions.reported(from, new MoveCompleted(SHARD, 2, nodeIds("n1", "n3")));
+    Ring both = RingTransitions.reported(from, new MoveCompleted(SHARD, 2, nodeIds("n1", "n3"), false));
     assertThat(both.shard(SHARD).replicas()).containsExactly(nodeId("n1"), nodeId("n3"));
     assertThat(both.shard(SHARD).move()).isNull();
     assertThat(both.tombstones()).isEmpty();
-    assertThat(RingTransitions.reported(from, new MoveCompleted(SHARD, 2, nodeIds("n1"))).shard(SHARD).move()).isNull();
+    assertThat(RingTransitions.reported(from, new MoveCompleted(SHARD, 2, nodeIds("n1"), false)).shard(SHARD).move())
+        .isNull();
   }
 
   @Test

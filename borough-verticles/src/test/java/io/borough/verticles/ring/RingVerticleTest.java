@@ -176,7 +176,7 @@ class RingVerticleTest {
     cluster.tellLeader(second);
     RingNode stranger = new RingNode(nodeId("n9"), "i", "127.0.0.1", 900, 0, 0, -1, "", 1, NodeState.UP);
     assertFails(first.messenger.request(second.busId, new JoinRequest(stranger, ""), 5_000), ErrorCode.NOT_LEADER);
-    MoveCompleted wrong = new MoveCompleted(ShardId.of(1), 1, nodeIds("n9"));
+    MoveCompleted wrong = new MoveCompleted(ShardId.of(1), 1, nodeIds("n9"), false);
     assertFails(first.messenger.request(second.busId, wrong, 5_000), ErrorCode.NOT_LEADER);
     // the node's own message is passed on, once
     assertFails(second.messenger.request(second.busId, wrong, 5_000), ErrorCode.STALE_EPOCH);

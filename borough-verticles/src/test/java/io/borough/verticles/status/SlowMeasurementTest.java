@@ -18,6 +18,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.info.NodeState;
 import io.borough.options.BackupOptions;
 import io.borough.options.StreamOptions;
@@ -52,7 +53,7 @@ class SlowMeasurementTest {
 
   @BeforeEach
   void start(Vertx vertx) {
-    messenger = await(FrameMessenger.open(vertx, "borough", "c", new StreamOptions()));
+    messenger = await(Messengers.open(vertx, "borough", "c", new StreamOptions()));
     membership = await(Membership.open(vertx, messenger));
     membership.setSelf(new NodeAnnouncement(messenger.busId(), true, SELF, "c", List.of(), false));
     Awaitility.await().until(() -> membership.byNodeId(SELF.nodeId()) != null);

@@ -335,7 +335,7 @@ class FeedPollsTest extends OpenStore {
   @Test
   void waitingPollsAreBoundedAndLeaveCapacityForOthers() {
     FeedServer small = new FeedServer(new FeedOptions(), new MemoryPlan(8 * 32 * 1_024), 0, Ticker.SYSTEM);
-    FeedWindow window = small.windows().open(SHARD, root, 0, () -> null);
+    FeedWindow window = small.windows().open(SHARD, root, 0, () -> null, List.of(), 0);
     FeedPoll waits = new FeedPoll(ALL, 0, 10_000, 100, true, false);
     List<Future<FeedPage>> waiting = IntStream.range(0, 7).mapToObj(i -> ask(small, waits)).toList();
 

@@ -73,7 +73,8 @@ class KeySpaceTest extends OpenStore {
 
   private Map<String, String> fill(String partition) {
     UUID session = new UUID(1, index);
-    Buffer message = new StoredMessage(StoredMessage.encode(Payload.of("secret")), null, null).toBuffer();
+    Buffer message =
+        new StoredMessage(StoredMessage.encode(Payload.of("secret")), null, null, 0, null, null).toBuffer();
     byte[] put = putFor(HOUR_MS, partition, "secret", "secret").toBytes();
     apply(StoreFixture.entry(NOW_MS, List.of(new CommandBatch.Item(WriteId.registering(session), put),
         new CommandBatch.Item(new WriteId(session, 1, 1), put))));
@@ -227,7 +228,8 @@ class KeySpaceTest extends OpenStore {
       int records = export.page(0, null).entries().size() - 1; // behind the summary
       export.close();
       assertThat(records).as("%s", space).isEqualTo(space.is(Trait.EXPORTED) ? 1 : 0);
-      assertThat(PartitionQueries.list(store, new PartitionsRequest(SHARD, 0, null, "", 9), new ManualTicker()).names())
+      assertThat(PartitionQueries.list(store, new PartitionsRequest(SHARD, 0, null, "", 9, 0), new ManualTicker())
+          .names())
           .as("%s", space).hasSize(space.is(Trait.LISTED) ? 2 : 0);
     }
   }

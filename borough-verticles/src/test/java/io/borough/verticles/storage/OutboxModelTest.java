@@ -156,7 +156,8 @@ class OutboxModelTest extends OpenStore {
   }
 
   private Buffer message() {
-    return new StoredMessage(StoredMessage.encode(Payload.of("m" + random.nextInt())), null, null).toBuffer();
+    return new StoredMessage(StoredMessage.encode(Payload.of("m" + random.nextInt())), null, null, 0, null, null)
+        .toBuffer();
   }
 
   private List<Held> of(String partition, Kind... kinds) {

@@ -58,7 +58,8 @@ import org.rocksdb.RocksDBException;
 /** The records of outboxes: their bytes, what is measured of them, and what {@code borough verify} finds. */
 @UnitTest
 class OutboxStoreTest extends OpenStore {
-  static final Buffer MESSAGE = new StoredMessage(StoredMessage.encode(Payload.of("m")), null, null).toBuffer();
+  static final Buffer MESSAGE =
+      new StoredMessage(StoredMessage.encode(Payload.of("m")), null, null, 0, null, null).toBuffer();
 
   static Buffer refusal(long number) {
     return new StoredMessage.Refusal(number, new HandlerRefusal(409, "NO", "no", null), "not undone").toBuffer();
@@ -159,7 +160,7 @@ class OutboxStoreTest extends OpenStore {
     long point = PartitionHash.of(held);
     setArc(new Arc(point, point, 1, List.of(), List.of()));
 
-    assertThat(PartitionQueries.list(store, new PartitionsRequest(SHARD, point, null, "", 2), new ManualTicker()))
+    assertThat(PartitionQueries.list(store, new PartitionsRequest(SHARD, point, null, "", 2, 0), new ManualTicker()))
         .isEqualTo(new PartitionsPage(SHARD, List.of(held), null, point));
     OutboxesRequest request = new OutboxesRequest(SHARD, point, null, "", true, 0, 9, null);
     assertThat(OutboxSummaries.list(store, request, new ManualTicker())

@@ -36,7 +36,7 @@ class PartitionWalkTest extends OpenStore {
       try {
         db.getPerfContext().reset();
         List<String> names = PartitionQueries.list(
-            store, new PartitionsRequest(SHARD, 0, null, prefix, 1_000), new ManualTicker()).names();
+            store, new PartitionsRequest(SHARD, 0, null, prefix, 1_000, 0), new ManualTicker()).names();
         return new Work(
             names, db.getPerfContext().getSeekOnMemtableCount(), db.getPerfContext().getNextOnMemtableCount());
       } finally {

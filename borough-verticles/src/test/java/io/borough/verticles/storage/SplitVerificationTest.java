@@ -47,7 +47,7 @@ class SplitVerificationTest extends OpenStore {
   @BeforeEach
   void fillAndSplit() {
     apply(LogEntry.setArc(LEVEL, 1, new Arc(0, -1, 1, List.of(), List.of())));
-    Buffer message = new StoredMessage(StoredMessage.encode(Payload.of("hi")), null, null).toBuffer();
+    Buffer message = new StoredMessage(StoredMessage.encode(Payload.of("hi")), null, null, 0, null, null).toBuffer();
     for (String partition : List.of(name(true), UPPER_NAME)) {
       apply(1, Stream.<Mutation>of(
           new OutboxChange.Send("r", message, 0),

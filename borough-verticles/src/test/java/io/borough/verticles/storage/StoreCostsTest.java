@@ -137,7 +137,8 @@ class StoreCostsTest {
     String after = null;
     do {
       PartitionsPage page = PartitionQueries.list(store,
-          new PartitionsRequest(SHARD, after == null ? 0 : PartitionHash.of(after), after, "rare/", 99), Ticker.SYSTEM);
+          new PartitionsRequest(SHARD, after == null ? 0 : PartitionHash.of(after), after, "rare/", 99, 0),
+          Ticker.SYSTEM);
       names.addAll(page.names());
       after = page.last();
     } while (after != null);

@@ -198,12 +198,13 @@ class TimerStoreTest extends OpenStore {
       apply(1_000, StoreFixture.put("p" + i, "k", "v"));
     }
     PartitionsPage page =
-        PartitionQueries.list(store, new PartitionsRequest(SHARD, 0, null, "", 10), System.nanoTime(), Ticker.SYSTEM);
+        PartitionQueries.list(store, new PartitionsRequest(SHARD, 0, null, "", 10, 0), System.nanoTime(),
+        Ticker.SYSTEM);
     assertThat(page.names()).hasSize(1).containsExactly(page.last());
   }
 
   private List<String> names(String prefix, int limit) {
-    return PartitionQueries.list(store, new PartitionsRequest(SHARD, 0, null, prefix, limit), Ticker.SYSTEM).names();
+    return PartitionQueries.list(store, new PartitionsRequest(SHARD, 0, null, prefix, limit, 0), Ticker.SYSTEM).names();
   }
 
   /** In the order of the hashes, also page by page, and with the partitions that have only timers. */
@@ -220,7 +221,7 @@ class TimerStoreTest extends OpenStore {
     String after = null;
     do {
       PartitionsPage page = PartitionQueries.list(store,
-          new PartitionsRequest(SHARD, after == null ? 0 : PartitionHash.of(after), after, "", 7), Ticker.SYSTEM);
+          new PartitionsRequest(SHARD, after == null ? 0 : PartitionHash.of(after), after, "", 7, 0), Ticker.SYSTEM);
       found.addAll(page.names());
       after = page.last();
     } while (after != null);

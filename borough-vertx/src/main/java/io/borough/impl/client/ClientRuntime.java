@@ -70,10 +70,6 @@ public final class ClientRuntime {
   private final ExposedAddresses exposed = new ExposedAddresses();
   private volatile ExchangeClient exchanges; // of the last start
 
-  public ClientRuntime(BoroughOptions options) {
-    this(options, Ticker.SYSTEM, NodeClock.SYSTEM);
-  }
-
   /** Creates the calling side of a node that is given its time. */
   public ClientRuntime(BoroughOptions options, Ticker ticker, NodeClock clock) {
     this.options = options;

@@ -86,12 +86,7 @@ public sealed interface RaftMessages extends RecordMessage {
    * @param takesMessages whether this turn, or one for which the partition is kept, may be the turn of a message
    */
   record BeginTurn(ShardId shard, String partition, long term, boolean reads, long openMs, boolean takesMessages)
-      implements RaftMessages {
-    /** Asks for a turn that takes no messages. */
-    public BeginTurn(ShardId shard, String partition, long term, boolean reads, long openMs) {
-      this(shard, partition, term, reads, openMs, false);
-    }
-  }
+      implements RaftMessages {}
 
   /**
    * A turn has begun.
@@ -194,10 +189,6 @@ public sealed interface RaftMessages extends RecordMessage {
   record TermsConfirmed(List<Boolean> confirmed, @Added long nowMs) implements RaftMessages {
     public TermsConfirmed {
       confirmed = List.copyOf(confirmed);
-    }
-
-    public TermsConfirmed(List<Boolean> confirmed) {
-      this(confirmed, 0);
     }
   }
 

@@ -68,10 +68,6 @@ public sealed interface RingMessages extends RecordMessage {
     public MoveCompleted {
       replicas = List.copyOf(replicas);
     }
-
-    public MoveCompleted(ShardId shard, long epoch, List<NodeId> replicas) {
-      this(shard, epoch, replicas, false);
-    }
   }
 
   /** A node reports that it has deleted the replica of a tombstone; answered with {@link Ack}. */

@@ -170,13 +170,7 @@ public sealed interface StorageMessages extends RecordMessage {
       boolean values,
       int pageEntries,
       boolean hold,
-      @Added int standbyEntries) implements StorageMessages, ShardRead {
-    /** Opens a scan that is not on standby. */
-    public ScanOpen(ShardId shard, boolean local, String partition, Buffer from, Buffer to, boolean reverse, long limit,
-        boolean keys, boolean values, int pageEntries, boolean hold) {
-      this(shard, local, partition, from, to, reverse, limit, keys, values, pageEntries, hold, 0);
-    }
-  }
+      @Added int standbyEntries) implements StorageMessages, ShardRead {}
 
   /**
    * Asks for a scan's next page.
@@ -298,11 +292,7 @@ public sealed interface StorageMessages extends RecordMessage {
    * @param searchMs for how long the shard searches at most; 0 for its own limit, which an earlier build always uses
    */
   record PartitionsRequest(ShardId shard, long point, @Nullable String after, String prefix, int limit,
-      @Added long searchMs) implements StorageMessages, ShardRead {
-    public PartitionsRequest(ShardId shard, long point, String after, String prefix, int limit) {
-      this(shard, point, after, prefix, limit, 0);
-    }
-  }
+      @Added long searchMs) implements StorageMessages, ShardRead {}
 
   /**
    * Names of partitions.

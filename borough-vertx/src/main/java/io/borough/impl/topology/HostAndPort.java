@@ -61,11 +61,6 @@ public record HostAndPort(String host, int port) implements Comparable<HostAndPo
     return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
   }
 
-  /** Returns the port, or another one when there is none. */
-  public int portOr(int other) {
-    return port == NO_PORT ? other : port;
-  }
-
   @Override
   public int compareTo(HostAndPort other) {
     return ORDER.compare(this, other);

@@ -17,7 +17,6 @@ import java.util.function.Function;
  * <p>Every method throws {@link WireFormatException} when the bytes end too soon or are not a valid value.
  */
 public final class WireReader {
-  private static final VarHandle INT16 = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -67,14 +66,6 @@ public final class WireReader {
       throw new WireFormatException("not a boolean: " + value);
     }
     return value == 1;
-  }
-
-  /** Reads an unsigned 16-bit number. */
-  public int int16() {
-    need(2);
-    int value = (short) INT16.get(bytes, position) & 0xffff;
-    position += 2;
-    return value;
   }
 
   public int int32() {

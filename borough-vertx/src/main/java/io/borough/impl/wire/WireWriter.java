@@ -22,7 +22,6 @@ public final class WireWriter {
   /** Fewer bytes are cheaper to copy than to share. */
   public static final int MIN_SHARED_BYTES = 8 << 10;
 
-  private static final VarHandle INT16 = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   private static final int SPARE_BYTES = 64; // the few fields that follow a large one do not double the array
@@ -73,14 +72,6 @@ public final class WireWriter {
 
   public WireWriter bool(boolean value) {
     return int8(value ? 1 : 0);
-  }
-
-  /** Appends the low 16 bits. */
-  public WireWriter int16(int value) {
-    reserve(2);
-    INT16.set(bytes, length, (short) value);
-    length += 2;
-    return this;
   }
 
   public WireWriter int32(int value) {

@@ -2,6 +2,8 @@ package io.borough.impl.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
@@ -13,6 +15,7 @@ class HandlerHostTest {
   /** An exception would reach the application's handler of uncaught ones, during an orderly stop. */
   @Test
   void aNodeThatDoesNotRunKnowsNoLeader() {
-    assertThat(new ClientRuntime(new BoroughOptions()).handlerHost().leaders().apply(ShardId.SYSTEM)).isNull();
+    assertThat(new ClientRuntime(new BoroughOptions(), Ticker.SYSTEM, NodeClock.SYSTEM).handlerHost().leaders()
+        .apply(ShardId.SYSTEM)).isNull();
   }
 }

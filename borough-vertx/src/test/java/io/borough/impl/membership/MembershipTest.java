@@ -17,6 +17,7 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.OneHandler;
 import io.borough.impl.transport.VertxCluster;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.info.NodeState;
 import io.borough.options.StreamOptions;
 import io.borough.testing.NodeTest;
@@ -69,7 +70,7 @@ class MembershipTest {
   }
 
   private Node node(Vertx vertx) {
-    FrameMessenger messenger = await(FrameMessenger.open(vertx, "test", "c1",
+    FrameMessenger messenger = await(Messengers.open(vertx, "test", "c1",
         new StreamOptions().setPingMs(100).setIdleTimeoutMs(1_000)));
     Node node = new Node(vertx, messenger, await(Membership.open(vertx, messenger)));
     nodes.add(node);

@@ -4,6 +4,8 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.AloneNode;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -26,8 +28,8 @@ class RingFollowerTest {
   void aNameInBaseIsLookedUpAgain() {
     try (AloneNode member = new AloneNode(new BoroughOptions())) {
       member.serve(Service.RING, inbound -> inbound.reply(new RingReply(member.client.routes().ring())));
-      ClientRuntime silent = new ClientRuntime(new BoroughOptions());
-      ClientRuntime client = new ClientRuntime(new BoroughOptions());
+      ClientRuntime silent = new ClientRuntime(new BoroughOptions(), Ticker.SYSTEM, NodeClock.SYSTEM);
+      ClientRuntime client = new ClientRuntime(new BoroughOptions(), Ticker.SYSTEM, NodeClock.SYSTEM);
       await(silent.open(member.vertx, ""));
       await(client.open(member.vertx, ""));
       RingNode self = new RingNode(nodeId("c"), "", "127.0.0.1", 0, 0, 0, -1, "", 1, NodeState.UP);

@@ -5,6 +5,7 @@ import static io.borough.testing.Futures.await;
 import io.borough.error.BoroughException;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.options.StreamOptions;
 import io.borough.testing.FailingPullStreamContract;
 import io.borough.testing.ListStream;
@@ -26,7 +27,7 @@ class MessageInboundStreamContractTest extends FailingPullStreamContract<Buffer>
 
   @BeforeEach
   void open() {
-    FrameMessenger messenger = await(FrameMessenger.open(vertx, "test", "c1", new StreamOptions()));
+    FrameMessenger messenger = await(Messengers.open(vertx, "test", "c1", new StreamOptions()));
     streams = await(MessageStreams.open(vertx, messenger, new StreamOptions()));
     self = messenger.busId();
   }

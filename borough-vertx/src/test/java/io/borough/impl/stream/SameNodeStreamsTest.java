@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.error.ErrorCode;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.impl.wire.NettyBuffers;
 import io.borough.testing.ListStream;
 import io.borough.testing.TestSource;
@@ -39,7 +40,7 @@ class SameNodeStreamsTest extends StreamTransportContract {
 
   @BeforeEach
   void open(Vertx vertx) {
-    FrameMessenger messenger = await(FrameMessenger.open(vertx, "test", "c1", options()));
+    FrameMessenger messenger = await(Messengers.open(vertx, "test", "c1", options()));
     streams = await(MessageStreams.open(vertx, messenger, options()));
     node = new End(vertx, streams, messenger.busId());
   }

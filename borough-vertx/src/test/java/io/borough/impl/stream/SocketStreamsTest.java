@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.impl.transport.SocketNetwork;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Vertx;
@@ -32,7 +33,7 @@ class SocketStreamsTest extends StreamTransportContract {
   }
 
   private FrameMessenger messenger(Vertx vertx) {
-    return await(FrameMessenger.open(vertx, network.carrier((VertxInternal) vertx), "c1", options()));
+    return await(Messengers.open(vertx, network.carrier((VertxInternal) vertx), "c1", options()));
   }
 
   @AfterEach

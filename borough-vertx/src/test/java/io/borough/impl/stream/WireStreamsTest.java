@@ -8,6 +8,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.transport.FrameLoss;
 import io.borough.impl.transport.VertxCluster;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.testing.NodeTest;
 import io.borough.testing.TestSource;
 import io.vertx.core.Vertx;
@@ -39,8 +40,8 @@ class WireStreamsTest extends StreamTransportContract {
 
   @BeforeEach
   void open() {
-    a = await(FrameMessenger.open(vertxA, "test", "c1", options()));
-    b = await(FrameMessenger.open(vertxB, "test", "c1", options()));
+    a = await(Messengers.open(vertxA, "test", "c1", options()));
+    b = await(Messengers.open(vertxB, "test", "c1", options()));
     writer = end(vertxA, a);
     reader = end(vertxB, b);
   }
@@ -65,7 +66,7 @@ class WireStreamsTest extends StreamTransportContract {
   @Test
   void aReaderHearsThatTheWritersProcessHasEnded() {
     Vertx vertxC = cluster.start();
-    FrameMessenger c = await(FrameMessenger.open(vertxC, "test", "c1", options()));
+    FrameMessenger c = await(Messengers.open(vertxC, "test", "c1", options()));
     writer = end(vertxC, c);
     TestReader reading = read(send(source(Long.MAX_VALUE, 1_000)));
     await().until(() -> reading.bytes() > 100_000);
@@ -79,7 +80,7 @@ class WireStreamsTest extends StreamTransportContract {
   @Test
   void aWriterHearsThatTheReadersProcessHasEnded() {
     Vertx vertxC = cluster.start();
-    FrameMessenger c = await(FrameMessenger.open(vertxC, "test", "c1", options()));
+    FrameMessenger c = await(Messengers.open(vertxC, "test", "c1", options()));
     reader = end(vertxC, c);
     TestSource source = source(Long.MAX_VALUE, 1_000);
     OutboundStream stream = send(source);

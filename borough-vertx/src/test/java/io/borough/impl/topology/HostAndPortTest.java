@@ -37,7 +37,7 @@ class HostAndPortTest {
         .matches(HostAndPort::isAddress);
     assertThat(HostAndPort.parse("127.0.0.1").isAddress()).isTrue();
     assertThat(HostAndPort.parse("127.0.0.1.example").isAddress()).isFalse();
-    assertThat(HostAndPort.parse("a").portOr(80)).isEqualTo(80);
-    assertThat(HostAndPort.parse("a:1").portOr(80)).isEqualTo(1);
+    assertThat(HostAndPort.parse("a").port()).isEqualTo(HostAndPort.NO_PORT);
+    assertThat(HostAndPort.parse("a:1").port()).isEqualTo(1);
   }
 }

@@ -9,12 +9,14 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.frame.Announcements;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.FrameWriter;
 import io.borough.impl.transport.frame.PeerIdentity;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.impl.transport.socket.RawPeer;
 import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.impl.transport.socket.SocketConfig;
@@ -48,8 +50,9 @@ class ManyClientsTest {
   @BeforeEach
   void start() {
     Vertx vertx = network.start();
-    SocketConfig config = new SocketConfig("test", true, "127.0.0.1", 0, List::of, null);
-    node = await(FrameMessenger.open(vertx,
+    SocketConfig config =
+        new SocketConfig("test", true, "127.0.0.1", 0, new HostAndPort("127.0.0.1", 0), List::of, null);
+    node = await(Messengers.open(vertx,
         new SocketCarrier((VertxInternal) vertx, config, HEAP_OF_FOUR_CLIENTS, Ticker.SYSTEM),
         "c1", new StreamOptions()));
     node.refusals().onRefusal((sender, why) -> audited.add(why));
@@ -99,7 +102,7 @@ class ManyClientsTest {
   void framesOfManyClientsLeaveRoomForThoseOfANode() {
     Vertx vertx = network.vertx(0);
     List<Carrier.Receiver> receivers = new ArrayList<>();
-    FrameMessenger messenger = await(FrameMessenger.open(vertx, new Tapped(network.carrier((VertxInternal) vertx),
+    FrameMessenger messenger = await(Messengers.open(vertx, new Tapped(network.carrier((VertxInternal) vertx),
         receivers), "c1", new StreamOptions()));
     messenger.refusals().onRefusal((sender, why) -> audited.add(why));
     List<BusId> served = new CopyOnWriteArrayList<>();
@@ -111,9 +114,9 @@ class ManyClientsTest {
     messenger.context().runOnContext(now -> {
       for (int i = 0; i < 4_096; i++) {
         BusId client = busId("client" + i + ".0000000000000001");
-        receivers.get(0).receive(bytes(new FrameWriter(client, 1, 0)), 0, new PeerIdentity(client, false, "shop"));
+        receivers.get(0).receive(bytes(new FrameWriter(client, 1, 0, 0)), 0, new PeerIdentity(client, false, "shop"));
       }
-      FrameWriter frame = new FrameWriter(restarted, 1, 0);
+      FrameWriter frame = new FrameWriter(restarted, 1, 0, 0);
       frame.call(1, 20_000, new PropertyRequest(ShardId.of(1), "what"));
       receivers.get(0).receive(bytes(frame), 0, new PeerIdentity(restarted, true, "node"));
     });

@@ -11,6 +11,7 @@ import io.borough.impl.message.StorageMessages.PropertyReply;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.options.StreamOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Vertx;
@@ -35,7 +36,7 @@ class RegistrationRepairTest {
   void startNode() {
     cluster = new VertxCluster();
     returned = cluster.start();
-    messenger = await(FrameMessenger.open(returned, "test", "c1", new StreamOptions()));
+    messenger = await(Messengers.open(returned, "test", "c1", new StreamOptions()));
     await(messenger.handle(OneHandler.of(Service.STORAGE, each -> each.reply(new PropertyReply("this")))));
   }
 
@@ -49,7 +50,7 @@ class RegistrationRepairTest {
   }
 
   private void awaitReachable() {
-    FrameMessenger late = await(FrameMessenger.open(cluster.start(), "test", "c1", new StreamOptions()));
+    FrameMessenger late = await(Messengers.open(cluster.start(), "test", "c1", new StreamOptions()));
     await().atMost(Duration.ofSeconds(30)).ignoreExceptions().untilAsserted(() ->
         assertThat(await(late.<PropertyReply>request(messenger.busId(), ASK, 1_000)).value()).isEqualTo("this"));
   }

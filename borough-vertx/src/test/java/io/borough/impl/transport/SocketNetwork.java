@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 
 import io.borough.impl.async.Ticker;
 import io.borough.impl.security.NodeCertificates;
+import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.impl.transport.socket.SocketConfig;
 import io.vertx.core.Vertx;
@@ -37,7 +38,8 @@ public final class SocketNetwork implements AutoCloseable {
   /** Makes a carrier of a data node or of a client, which no other connects to. */
   public SocketCarrier carrier(VertxInternal vertx, boolean isNode, NodeCertificates certificates) {
     SocketCarrier carrier = new SocketCarrier(vertx, new SocketConfig("test", isNode, "127.0.0.1",
-        isNode ? 0 : SocketConfig.NO_PORT, this::addresses, certificates), Ticker.SYSTEM);
+        isNode ? 0 : SocketConfig.NO_PORT, new HostAndPort("127.0.0.1", 0), this::addresses, certificates),
+        Ticker.SYSTEM);
     carriers.add(carrier);
     return carrier;
   }

@@ -169,7 +169,7 @@ class UnreadBusTest {
   }
 
   private void send(BusId from, Consumer<FrameWriter> contents) {
-    FrameWriter frame = new FrameWriter(from, ++lastLinkId, 0);
+    FrameWriter frame = new FrameWriter(from, ++lastLinkId, 0, 0);
     contents.accept(frame);
     deaf.eventBus().send(((BusCarrier) node.carrier()).addressOf(node.busId()),
         frame.toFrame(ClusterIdentity.keyOf("c1")), new DeliveryOptions().setCodecName(Frame.Codec.NAME));

@@ -55,11 +55,11 @@ class WireFieldsTest {
   @Test
   void fieldsAreTheseBytes() {
     byte[] bytes = new WireWriter(1)
-        .int8(0xfe).bool(true).int16(0x1234).int32(-2).int64(0x0102030405060708L)
+        .int8(0xfe).bool(true).int32(-2).int64(0x0102030405060708L)
         .text("é").nullableText(null).bytes(new byte[] {9}).nullableBytes(Buffer.buffer()).nullableBytes(null)
         .list(List.of("a", "b"), WireWriter::text)
         .toBytes();
-    assertThat(HexFormat.of().formatHex(bytes)).isEqualTo("fe" + "01" + "1234" + "fffffffe" + "0102030405060708"
+    assertThat(HexFormat.of().formatHex(bytes)).isEqualTo("fe" + "01" + "fffffffe" + "0102030405060708"
         + "00000002c3a9" + "ffffffff" + "0000000109" + "00000000" + "ffffffff" + "00000002" + "0000000161"
         + "0000000162");
   }
@@ -70,7 +70,6 @@ class WireFieldsTest {
     Trials.run(1_000, values -> {
       byte small = values.int8();
       boolean flag = values.bool();
-      short middle = values.int16();
       int number = values.int32();
       long large = values.int64();
       String text = values.text();
@@ -79,14 +78,13 @@ class WireFieldsTest {
       String sent = new String(text.getBytes(StandardCharsets.UTF_8),
           StandardCharsets.UTF_8); // half a surrogate pair is no text
       List<Buffer> buffers = list.stream().map(Buffer::buffer).toList();
-      WireWriter wire = new WireWriter().int8(small).bool(flag).int16(middle).int32(number).int64(large)
+      WireWriter wire = new WireWriter().int8(small).bool(flag).int32(number).int64(large)
           .nullableText(flag ? sent : null).bytes(bytes).bytes(Buffer.buffer(bytes))
           .nullableBytes(flag ? null : Buffer.buffer(bytes)).list(buffers, WireWriter::bytes);
       for (WireReader reader :
           List.of(new WireReader(wire.toBytes()), new WireReader(wire.toBuffer()), wire.reader())) {
         assertThat(reader.int8()).isEqualTo(small & 0xff);
         assertThat(reader.bool()).isEqualTo(flag);
-        assertThat(reader.int16()).isEqualTo(middle & 0xffff);
         assertThat(reader.int32()).isEqualTo(number);
         assertThat(reader.int64()).isEqualTo(large);
         assertThat(reader.nullableText()).isEqualTo(flag ? sent : null);

@@ -19,6 +19,7 @@ import io.borough.testing.NodeTest;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.Pace;
@@ -177,7 +178,7 @@ class BackupsUnderFaultsTest {
   private static void restoreNewest(Path data) {
     try (BackupTarget backups = backups(target)) {
       Manifest newest = backups.manifest(Collections.max(backups.ids()));
-      new Restore(backups, newest, bytes -> { }).into(data, "borough");
+      new Restore(backups, Chain.Route.of(newest), bytes -> { }).into(data, "borough");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -2,6 +2,7 @@ package io.borough.verticles.bench.micro;
 
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.options.BoroughOptions;
 import io.borough.options.StreamOptions;
 import io.borough.verticles.bus.OwnVertx;
@@ -46,7 +47,7 @@ public final class TwoNodes implements AutoCloseable {
   }
 
   private Node node(Vertx vertx) {
-    return new Node(vertx, await(FrameMessenger.open(vertx, options.getClusterName(), "c1", new StreamOptions())));
+    return new Node(vertx, await(Messengers.open(vertx, options.getClusterName(), "c1", new StreamOptions())));
   }
 
   public Node first() {

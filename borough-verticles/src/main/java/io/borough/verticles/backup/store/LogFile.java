@@ -99,12 +99,9 @@ public final class LogFile {
      * Creates a reader, which closes the stream.
      *
      * @param where names the file, for messages
+     * @param cut what the manifest says of the file, or null
      */
-    public Reader(InputStream in, String where) {
-      this(in, where, null);
-    }
-
-    Reader(InputStream in, String where, Moment.Cut cut) {
+    public Reader(InputStream in, String where, Moment.Cut cut) {
       this.in = new BufferedInputStream(in, BUFFER_BYTES);
       this.where = where;
       this.cut = cut;

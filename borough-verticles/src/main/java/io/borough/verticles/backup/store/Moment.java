@@ -46,12 +46,6 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
    */
   public record Split(ShardId parent, long index, ShardId child, long point) {}
 
-  /** Creates the manifest of a log backup that has no split. */
-  public Moment(String clusterId, long number, long previous, long timeMs, int featureLevel, long ringEpoch,
-      List<Cut> cuts) {
-    this(clusterId, number, previous, timeMs, featureLevel, ringEpoch, cuts, List.of());
-  }
-
   public MomentId id() {
     return new MomentId(BackupId.of(clusterId, number), previous, timeMs,
         cuts.stream().mapToLong(Cut::timeMs).reduce(timeMs, Math::max));

@@ -90,13 +90,6 @@ public final class CommandBatcher {
   private boolean hurried;
   private boolean overlapTimed; // a timer will flush
 
-  /** Makes a batcher without writes, whose entries never wait for more writes. */
-  public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
-      Consumer<InFlightEntry> proposer, Ticker ticker) {
-    this(options, features, clockAllows, () -> false, proposer, EntryGathering.never(ticker),
-        new EntryOverlap(() -> 0), ticker);
-  }
-
   /**
    * Makes a batcher without writes.
    *

@@ -45,11 +45,6 @@ public final class EntryGathering {
     this.ticker = ticker;
   }
 
-  /** Returns the gathering of a shard whose node never counts as busy. */
-  public static EntryGathering never(Ticker ticker) {
-    return new EntryGathering(new WriteLoad(() -> 0, Runnable::run, ticker), (delayMs, task) -> { }, ticker);
-  }
-
   /**
    * Notes an applied entry, and begins a wait if that pays.
    *

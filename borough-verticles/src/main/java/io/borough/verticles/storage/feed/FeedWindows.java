@@ -47,19 +47,12 @@ public final class FeedWindows {
   }
 
   /**
-   * Opens the window of a store, whose history is what its files have, and after a split its parent's. Blocks.
+   * Opens the window of a store, whose history is what its files have, and after a split its parent's. It hides the
+   * store's open erasures before any poll can find it. Blocks.
    *
    * @param root the folder of the store's group
    * @param revision the store's
    * @param arc returns the partitions that the shard holds, or null, on any thread
-   */
-  public FeedWindow open(ShardId shard, Path root, long revision, Supplier<Arc> arc) {
-    return open(shard, root, revision, arc, List.of(), revision);
-  }
-
-  /**
-   * Opens a window as above, which hides the store's open erasures before any poll can find it.
-   *
    * @param lastChange a revision after which the store has had no change for feeds
    */
   public FeedWindow open(ShardId shard, Path root, long revision, Supplier<Arc> arc, List<OpenErasure> erasures,

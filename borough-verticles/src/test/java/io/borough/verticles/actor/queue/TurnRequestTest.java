@@ -53,7 +53,7 @@ class TurnRequestTest {
   /** The slots of other requests keep the count above zero, so the count alone would not show it. */
   @Test
   void aRequestThatFreesItsSlotTwiceBreaksAnInvariant() {
-    RequestSlots slots = new RequestSlots(RequestLimit.fixed(2));
+    RequestSlots slots = new RequestSlots(new RequestLimit(2, 0));
     TurnRequest read = request(false, 7, true, false);
     assertThat(List.of(slots.tryTake(read), slots.tryTake(timer(1)))).containsOnly(true);
     slots.release(read.again());

@@ -64,7 +64,7 @@ class LogFileTest {
 
   private static List<String> read(byte[] file) {
     List<String> entries = new ArrayList<>();
-    try (LogFile.Reader reader = new LogFile.Reader(new ByteArrayInputStream(file), "it")) {
+    try (LogFile.Reader reader = new LogFile.Reader(new ByteArrayInputStream(file), "it", null)) {
       for (LogFile.Entry entry = reader.next(); entry != null; entry = reader.next()) {
         entries.add(entry.term() + " " + entry.index() + " " + Arrays.toString(entry.commands()));
       }
@@ -101,7 +101,7 @@ class LogFileTest {
     String hash = "ab".repeat(32);
     Moment moment = new Moment(StoredChain.CLUSTER, 17, 15, 1_700_000_000_123L, 11, 40, List.of(new Moment.Cut(SHARD,
         new UUID(1, 2), new NodeId("n1"), 4, 8, 5, -2, 1_700_000_000_150L,
-        new BackupFile(SHARD, LogFile.NAME, "logs/0123abcd/17/" + hash, 91, hash))));
+        new BackupFile(SHARD, LogFile.NAME, "logs/0123abcd/17/" + hash, 91, hash))), List.of());
 
     assertThat(moment.toBytes()).asString(StandardCharsets.UTF_8).isEqualTo(MOMENT);
     assertThat(Moment.read(MOMENT.getBytes(StandardCharsets.UTF_8), ID, "it")).isEqualTo(moment);

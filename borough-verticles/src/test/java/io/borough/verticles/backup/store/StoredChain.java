@@ -58,7 +58,7 @@ record StoredChain(BackupTarget target, String cluster) {
 
   Moment moment(long number, long previous, long timeMs, BackupFile log) {
     Moment moment = new Moment(cluster, number, previous, timeMs, 11, 1,
-        List.of(new Moment.Cut(SHARD, new UUID(1, 2), NODE, 1, number, number, 0, timeMs + 10, log)));
+        List.of(new Moment.Cut(SHARD, new UUID(1, 2), NODE, 1, number, number, 0, timeMs + 10, log)), List.of());
     target.log().complete(moment);
     return moment;
   }

@@ -52,7 +52,7 @@ class UnreadResponsesTest {
   private HttpExchange ask(Consumer<HttpExchange> answer) {
     OpenExchanges exchanges =
         new OpenExchanges(vertx, new GatewayMetrics(null, "node-1"), connections, new AuditLog(Ticker.SYSTEM),
-            new HttpLoad(), Ticker.SYSTEM);
+            new HttpLoad(failure -> { }), Ticker.SYSTEM);
     int port = await(Future.<HttpServer>future(bound -> context.runOnContext(now -> vertx.createHttpServer()
         .connectionHandler(connections::opened)
         .requestHandler(request -> {

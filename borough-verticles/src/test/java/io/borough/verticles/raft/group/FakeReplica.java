@@ -16,7 +16,7 @@ import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.VoterClocks;
 import io.borough.verticles.shard.time.ReplicaClock;
-import io.borough.verticles.shard.write.EntryGathering;
+import io.borough.verticles.shard.write.Batchers;
 import io.borough.verticles.shard.write.InFlightEntry;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.ArrayDeque;
@@ -104,7 +104,7 @@ public final class FakeReplica {
         new HostedGroup.Host(null, elections(), () -> hurried = true, loop, disk, workers, loop.ticker()));
     VoterClocks unasked = new VoterClocks(new ManualMessenger(loop), null, NodeClock.SYSTEM);
     replica = new Replica(
-        ShardId.of(1), groupId.getUuid(), group, null, setup, unasked, EntryGathering.never(loop.ticker())) {
+        ShardId.of(1), groupId.getUuid(), group, null, setup, unasked, Batchers.neverGathering(loop.ticker())) {
       @Override
       public long nextExpiryMs() {
         return ShardStore.NEVER; // it has no store

@@ -46,7 +46,7 @@ class CommandBatcherTest {
           .setMaxQueuedCommands(5).setMaxQueuedBytes(200 * KIB);
   private final ManualTicker ticker = new ManualTicker();
   private CommandBatcher commit =
-      new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, ticker);
+      Batchers.of(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, ticker);
 
   /** Adds a write whose value has so many bytes. */
   private Promise<WireMessage> add(int bytes, long withinMs) {
@@ -182,7 +182,7 @@ class CommandBatcherTest {
   @Test
   void onlyALargeEntryGoesBesideAnother() {
     options.setMaxEntriesInFlight(2).setMaxEntryBytes(400 * KIB).setMaxQueuedBytes(1_000 * KIB);
-    commit = new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, ticker);
+    commit = Batchers.of(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, ticker);
     add(1, 5_000);
     commit.flush();
     add(250 * KIB, 5_000);

@@ -58,7 +58,7 @@ class CommandCheckTest {
   private final List<InFlightEntry> proposed = new ArrayList<>();
   private final RaftOptions options = new RaftOptions().setMaxEntryBytes(64 * 1024);
   private CommandBatcher commit =
-      new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, Ticker.SYSTEM);
+      Batchers.of(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, Ticker.SYSTEM);
 
   private Promise<WireMessage> add(byte[] command) {
     return add(null, command);
@@ -100,7 +100,7 @@ class CommandCheckTest {
   /** A node of the former version would stop at the entry. */
   @Test
   void aChangeThatSomeNodeCannotReadIsRefused() {
-    commit = new CommandBatcher(options, () -> FeatureLevel.BASE, level -> true, proposed::add, Ticker.SYSTEM);
+    commit = Batchers.of(options, () -> FeatureLevel.BASE, level -> true, proposed::add, Ticker.SYSTEM);
     assertRefused(ErrorCode.UNSUPPORTED, Command.of("p", new Mutation.PutExpiring(KEY, KEY, 5)).toBytes());
     add(PUT.toBytes());
     commit.flush();
@@ -110,7 +110,7 @@ class CommandCheckTest {
   /** The clock may jump by the night for which the cluster was down, and end the new value's time at once. */
   @Test
   void nothingGetsATimeToLiveBeforeTheClockIsSet() {
-    commit = new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> false, proposed::add, Ticker.SYSTEM);
+    commit = Batchers.of(options, () -> FeatureLevel.NEWEST, level -> false, proposed::add, Ticker.SYSTEM);
     Promise<WireMessage> answer = add(Command.of("p", new Mutation.PutExpiring(KEY, KEY, 5)).toBytes());
     assertThat(answer.future().cause()).isInstanceOf(UnavailableException.class);
     assertThat(add(PUT.toBytes()).future().isComplete()).isFalse();
@@ -122,7 +122,7 @@ class CommandCheckTest {
     assertRefused(ErrorCode.NAME_INVALID, named("n".repeat(513).getBytes(StandardCharsets.UTF_8)));
     assertRefused(ErrorCode.BATCH_TOO_LARGE, named(new byte[70_000]));
     options.setMaxEntryBytes(128 * 1024);
-    commit = new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, Ticker.SYSTEM);
+    commit = Batchers.of(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, Ticker.SYSTEM);
     assertRefused(ErrorCode.NAME_INVALID, named(new byte[70_000]));
     assertRefused(ErrorCode.NAME_INVALID, named(HexFormat.of().parseHex("61c3")));
     assertRefused(ErrorCode.NAME_INVALID, named(HexFormat.of().parseHex("eda080"))); // half of a surrogate pair
@@ -159,7 +159,7 @@ class CommandCheckTest {
     byte[] deletes = batch.build().toBytes();
     assertRefused(ErrorCode.BATCH_TOO_LARGE, deletes);
     options.setMaxEntryBytes(128 * 1024);
-    commit = new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, Ticker.SYSTEM);
+    commit = Batchers.of(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, Ticker.SYSTEM);
     add(deletes);
     add(deletes);
     commit.flush();

@@ -43,7 +43,7 @@ class PartitionGatesTest {
 
   private final List<InFlightEntry> proposed = new ArrayList<>();
   private final CommandBatcher commit =
-      new CommandBatcher(new RaftOptions(), () -> FeatureLevel.NEWEST, level -> true, proposed::add, Ticker.SYSTEM);
+      Batchers.of(new RaftOptions(), () -> FeatureLevel.NEWEST, level -> true, proposed::add, Ticker.SYSTEM);
 
   private static <M extends WireMessage> TestInbound<M> inbound(M message, Promise<WireMessage> answer, long withinMs) {
     return new TestInbound<>(message, busId("a"), System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs), answer);
@@ -63,7 +63,7 @@ class PartitionGatesTest {
 
   private Promise<WireMessage> begin(String partition, long withinMs, long openMs) {
     Promise<WireMessage> answer = Promise.promise();
-    commit.begin(inbound(new BeginTurn(SHARD, partition, TERM, false, openMs), answer, withinMs),
+    commit.begin(inbound(new BeginTurn(SHARD, partition, TERM, false, openMs, false), answer, withinMs),
         new TurnReadings(() -> 0, () -> 0, () -> 0));
     return answer;
   }

@@ -90,7 +90,7 @@ public final class FeedWalk implements Ticker, Environment {
       for (int shard = 1; shard <= 2; shard++) {
         Replica replica = new Replica();
         Path root = Files.createDirectories(folder.resolve("feed" + shard));
-        replica.window = walk.server.windows().open(ShardId.of(shard), root, 0, () -> null);
+        replica.window = walk.server.windows().open(ShardId.of(shard), root, 0, () -> null, List.of(), 0);
         walk.replicas.add(replica);
       }
       for (int step = 0; step < STEPS; step++) {

@@ -41,7 +41,7 @@ class FeedWindowTest {
   private final List<OpenPoll> woken = new ArrayList<>();
   private final FeedLogs noFiles = new FeedLogs(0, 0, Ticker.SYSTEM);
   private final FeedWindows windows = new FeedWindows(CAPACITY, noFiles, woken::addAll);
-  private final FeedWindow window = windows.open(SHARD, root, 10, () -> null);
+  private final FeedWindow window = windows.open(SHARD, root, 10, () -> null, List.of(), 10);
   private final ManualTicker ticker = new ManualTicker();
 
   private static void put(FeedWindow into, String partition, int bytes) {
@@ -109,7 +109,7 @@ class FeedWindowTest {
 
   @Test
   void allWindowsShareTheCapacityAndTheNewestRecordStaysHoweverLarge() {
-    FeedWindow other = windows.open(ShardId.of(2), root, 0, () -> null);
+    FeedWindow other = windows.open(ShardId.of(2), root, 0, () -> null, List.of(), 0);
     put(window, "p", 40_000);
     put(window, "p", 40_000);
     put(other, "q", 40_000);
@@ -128,7 +128,7 @@ class FeedWindowTest {
   @Test
   void anErasedPartitionsEarlierChangesLeaveFeedsAtOnceAndTheFilesByAScrub(@TempDir Path folder) throws IOException {
     FeedWindows withFiles = new FeedWindows(CAPACITY, new FeedLogs(1 << 20, 0, Ticker.SYSTEM), woken::addAll);
-    FeedWindow history = withFiles.open(SHARD, folder, 0, () -> null);
+    FeedWindow history = withFiles.open(SHARD, folder, 0, () -> null, List.of(), 0);
     append(history, 2, putOf("ada", "secret-put"), putOf("bob", "b1"));
     append(history, 1, putOf("bob", "b2"), putOf("ada", "secret-refused"));
     history.append(new FeedRecord(1, 1, 0, 0, 3, 4, new byte[0], new int[0], List.of(
@@ -145,7 +145,7 @@ class FeedWindowTest {
     assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("secret");
     assertThat(changesOf(history.after(0))).isEqualTo(left);
     history.close();
-    FeedWindow reopened = withFiles.open(SHARD, folder, 7, () -> null);
+    FeedWindow reopened = withFiles.open(SHARD, folder, 7, () -> null, List.of(), 7);
     assertThat(changesOf(reopened.fromFiles(0))).isEqualTo(left);
     reopened.close();
   }
@@ -164,7 +164,7 @@ class FeedWindowTest {
 
   @Test
   void aSliceOfALongHistoryEndsWhereItsRecordsDo() {
-    FeedWindow large = new FeedWindows(1 << 24, noFiles, woken::addAll).open(SHARD, root, 0, () -> null);
+    FeedWindow large = new FeedWindows(1 << 24, noFiles, woken::addAll).open(SHARD, root, 0, () -> null, List.of(), 0);
     IntStream.range(0, FeedWindow.SLICE_RECORDS + 5).forEach(i -> put(large, "p", 1));
     FeedSlice slice = large.after(2);
     assertThat(slice.records().get(0).revision()).isEqualTo(3);

@@ -71,7 +71,7 @@ class InheritedHistoryTest {
   @Test
   void aClosedWindowLetsGoOfItsStore() throws IOException {
     Arc[] ofStore = {LOWER};
-    FeedWindow window = windows.open(ShardId.of(3), rootOf(3), 0, () -> ofStore[0]);
+    FeedWindow window = windows.open(ShardId.of(3), rootOf(3), 0, () -> ofStore[0], List.of(), 0);
     window.close();
     ofStore[0] = UPPER;
 
@@ -83,7 +83,7 @@ class InheritedHistoryTest {
   }
 
   private FeedWindow open(int shard, long revision, Arc arc) throws IOException {
-    opened.add(windows.open(ShardId.of(shard), rootOf(shard), revision, () -> arc));
+    opened.add(windows.open(ShardId.of(shard), rootOf(shard), revision, () -> arc, List.of(), revision));
     return opened.get(opened.size() - 1);
   }
 

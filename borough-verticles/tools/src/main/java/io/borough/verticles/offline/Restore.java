@@ -61,11 +61,6 @@ public final class Restore {
   /** A shard that a split in the log makes, with its group in the new cluster. */
   private record Child(ShardReplay.Start start, UUID group) {}
 
-  /** Prepares the restore of a backup without its log. */
-  public Restore(BackupTarget target, Manifest backup, LongConsumer progress) {
-    this(target, Chain.Route.of(backup), progress);
-  }
-
   /**
    * Prepares a restore to the end of a route.
    *

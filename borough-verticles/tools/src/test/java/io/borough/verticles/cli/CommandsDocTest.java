@@ -18,7 +18,7 @@ class CommandsDocTest {
 
   @Test
   void thePageIsThatOfTheCommands() throws IOException {
-    Console console = new Console(System.in, System.out, System.err, Map.of(), false);
+    Console console = new Console(System.in, System.out, System.err, Map.of(), false, false);
     String page = CommandsPage.of(BoroughCommand.parser(console).getCommandSpec());
     if (Boolean.getBoolean(REWRITE)) {
       Files.writeString(PAGE, page);

@@ -63,7 +63,7 @@ public record Run(int exitCode, byte[] bytes, String err) {
     }
 
     public Console console(OutputStream out, OutputStream err) {
-      return new Console(in, out, new PrintStream(err, true, UTF_8), environment, terminal);
+      return new Console(in, out, new PrintStream(err, true, UTF_8), environment, terminal, terminal);
     }
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class SubcommandsTest {
   private static Set<String> built(Map<String, String> environment, String... arguments) {
-    Console console = new Console(System.in, System.out, System.err, environment, false);
+    Console console = new Console(System.in, System.out, System.err, environment, false, false);
     return BoroughCommand.parser(console, arguments).getSubcommands().keySet();
   }
 

@@ -256,7 +256,7 @@ class PartitionReplayTest {
   }
 
   private static Buffer messageOf(String text) {
-    return new StoredMessage(StoredMessage.encode(Payload.of(text)), null, null).toBuffer();
+    return new StoredMessage(StoredMessage.encode(Payload.of(text)), null, null, 0, null, null).toBuffer();
   }
 
   /** Only others have anything of the partition "empty". The restored moment has the erasure of "early". */

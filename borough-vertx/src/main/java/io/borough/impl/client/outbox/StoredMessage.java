@@ -54,16 +54,6 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     this(payload, onRefusal, refusal, salt, principal, cause, null);
   }
 
-  /** Creates a message without a principal. */
-  public StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal, long salt) {
-    this(payload, onRefusal, refusal, salt, null, null);
-  }
-
-  /** Creates a message without a salt. */
-  public StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal) {
-    this(payload, onRefusal, refusal, 0);
-  }
-
   /**
    * Why a message has not taken effect.
    *

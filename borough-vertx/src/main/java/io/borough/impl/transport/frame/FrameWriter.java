@@ -51,10 +51,6 @@ public final class FrameWriter {
 
   private final WireWriter wire;
 
-  public FrameWriter(BusId busId, long linkId, long seq) {
-    this(busId, linkId, seq, 0);
-  }
-
   /** Makes a writer for a frame that probably has so many bytes. */
   public FrameWriter(BusId busId, long linkId, long seq, int expectedBytes) {
     wire = new WireWriter(Math.min(MAX_FIRST_BYTES, expectedBytes) + SPARE_BYTES);

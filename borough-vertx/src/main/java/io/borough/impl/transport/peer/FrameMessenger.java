@@ -18,7 +18,6 @@ import io.borough.impl.transport.MessageType;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.transport.OverloadRefusals;
 import io.borough.impl.transport.RefusalLog;
-import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
@@ -81,31 +80,13 @@ public final class FrameMessenger implements Messenger {
   }
 
   /**
-   * Opens a messenger on the event bus.
-   *
-   * @param vertx clustered; one that is not clustered reaches only nodes on the same Vert.x
-   * @param clusterName only nodes with the same name exchange messages
-   * @param clusterId the id of the cluster that this node belongs to, or empty until {@link #belongTo} sets it
-   * @param options the bounds of waiting calls and bytes, and the time after which a silent node is dropped
-   * @return completes when other nodes can reach this one; fails as the cluster manager does
-   */
-  public static Future<FrameMessenger> open(Vertx vertx, String clusterName, String clusterId, StreamOptions options) {
-    return open(vertx, new BusCarrier(vertx, clusterName), clusterId, options);
-  }
-
-  /**
-   * Opens a messenger.
+   * Opens the messenger of a node.
    *
    * @param carrier not open; the messenger opens and closes it
    * @param clusterId the id of the cluster that this node belongs to, or empty until {@link #belongTo} sets it
    * @param options the bounds of waiting calls and bytes, and the time after which a silent node is dropped
    * @return completes when other nodes can reach this one; fails as the carrier does
    */
-  public static Future<FrameMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options) {
-    return open(vertx, carrier, clusterId, options, ByteBudget.ofHeap(), Ticker.SYSTEM);
-  }
-
-  /** Opens the messenger of a node. The other two methods take a budget of their own and the system's ticker. */
   public static Future<FrameMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options,
       ByteBudget budget, Ticker ticker) {
     FrameMessenger messenger = new FrameMessenger(vertx, carrier, clusterId, options, budget, ticker);

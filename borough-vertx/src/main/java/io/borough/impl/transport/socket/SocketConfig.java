@@ -41,12 +41,6 @@ public record SocketConfig(String clusterName, boolean isNode, String host, int 
     this(clusterName, isNode, host, port, advertised, peers, List::of, certificates);
   }
 
-  /** Makes the settings of a node that is reached where it binds, or of a client. */
-  public SocketConfig(String clusterName, boolean isNode, String host, int port,
-      Supplier<? extends Collection<String>> peers, NodeCertificates certificates) {
-    this(clusterName, isNode, host, port, new HostAndPort(host, 0), peers, certificates);
-  }
-
   /** Returns host:port at which other nodes reach this one. */
   String address(int boundPort) {
     return (advertised.port() == 0 ? new HostAndPort(advertised.host(), boundPort) : advertised).toString();

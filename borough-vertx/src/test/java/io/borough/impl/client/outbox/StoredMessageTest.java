@@ -33,9 +33,9 @@ class StoredMessageTest {
 
   @Test
   void aMessageIsTheseBytes() {
-    Map.of(new StoredMessage(PAYLOAD, null, null), "01" + PAYLOAD_BYTES + " 00 00",
-        new StoredMessage(PAYLOAD, null, null, 258), "01" + PAYLOAD_BYTES + " 00 00 0000000000000102",
-        new StoredMessage(PAYLOAD, PAYLOAD, new StoredMessage.Refusal(258, WHY, null)),
+    Map.of(new StoredMessage(PAYLOAD, null, null, 0, null, null), "01" + PAYLOAD_BYTES + " 00 00",
+        new StoredMessage(PAYLOAD, null, null, 258, null, null), "01" + PAYLOAD_BYTES + " 00 00 0000000000000102",
+        new StoredMessage(PAYLOAD, PAYLOAD, new StoredMessage.Refusal(258, WHY, null), 0, null, null),
         "01" + PAYLOAD_BYTES + " 01" + PAYLOAD_BYTES + " 01" + REFUSAL_BYTES + " ffffffff")
         .forEach((message, bytes) -> {
           assertThat(message.toBuffer()).isEqualTo(hex(bytes));
@@ -47,13 +47,13 @@ class StoredMessageTest {
   void aStoredMessageHasThisId() {
     assertThat(StoredMessage.of(hex("01" + PAYLOAD_BYTES + " 00 00")).id("a", 1_024))
         .isEqualTo("ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e720000000000000400");
-    assertThat(new StoredMessage(PAYLOAD, null, null, 258).with(null).id("a", 1_024))
+    assertThat(new StoredMessage(PAYLOAD, null, null, 258, null, null).with(null).id("a", 1_024))
         .isEqualTo("3467fb5e9bda5476df405a1e824dd33edb9b42b5e1622ec70000000000000400");
   }
 
   @Test
   void aMessageWithACauseIsTheseBytesAndHasThisIdWhateverItsNumber() {
-    StoredMessage message = new StoredMessage(PAYLOAD, null, null, 258).causedBy(new Cause(1, 2));
+    StoredMessage message = new StoredMessage(PAYLOAD, null, null, 258, null, null).causedBy(new Cause(1, 2));
     Buffer bytes = hex("01" + PAYLOAD_BYTES + " 00 00 0000000000000102 ffffffff 0000000000000001 0000000000000002");
     assertThat(message.toBuffer()).isEqualTo(bytes);
     assertThat(StoredMessage.of(bytes).id("a", 1_024)).isEqualTo(message.id("a", 2_048))

@@ -70,7 +70,8 @@ class PrincipalTest {
 
   @Test
   void aMessageEndsWithTheName() {
-    Buffer bytes = followed(new StoredMessage(PAYLOAD, null, null).toBuffer(), "0000000000000000" + NAME);
+    Buffer bytes =
+        followed(new StoredMessage(PAYLOAD, null, null, 0, null, null).toBuffer(), "0000000000000000" + NAME);
     assertThat(new StoredMessage(PAYLOAD, null, null, 0, ADA, null).toBuffer()).isEqualTo(bytes);
     assertThat(StoredMessage.of(bytes).principal()).isEqualTo(Principal.of("ada"));
   }

@@ -16,6 +16,8 @@ import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.AloneNode;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.PayloadStreams;
@@ -177,7 +179,7 @@ class OpenCallsTest {
 
   @Test
   void aScanOfANodeThatDoesNotRunSaysSoAndThrowsNothing() {
-    Partition early = new ClientRuntime(new BoroughOptions()).partition("orders");
+    Partition early = new ClientRuntime(new BoroughOptions(), Ticker.SYSTEM, NodeClock.SYSTEM).partition("orders");
     assertThat(scanFailure(early)).isEqualTo(ErrorCode.NOT_STARTED);
     assertThat(failureCode(early.iterator(new ScanOptions()).next())).isEqualTo(ErrorCode.NOT_STARTED);
     assertThat(await(early.scan(new ScanOptions()).close())).isNull();

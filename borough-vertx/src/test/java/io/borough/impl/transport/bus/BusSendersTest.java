@@ -18,6 +18,7 @@ import io.borough.impl.transport.OneHandler;
 import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameWriter;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.options.StreamOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Vertx;
@@ -48,7 +49,7 @@ class BusSendersTest {
   @BeforeEach
   void open(Vertx vertx) {
     this.vertx = vertx;
-    messenger = await(FrameMessenger.open(vertx, "test", "c1", new StreamOptions()));
+    messenger = await(Messengers.open(vertx, "test", "c1", new StreamOptions()));
     await(messenger.handle(OneHandler.of(Service.STORAGE, inbound -> {
       read.add(((PropertyRequest) inbound.message()).property());
       inbound.reply(new Ack());
@@ -67,7 +68,7 @@ class BusSendersTest {
   }
 
   private void send(String client, BusId name, String what) {
-    FrameWriter frame = new FrameWriter(name, links++, 0);
+    FrameWriter frame = new FrameWriter(name, links++, 0, 0);
     frame.call(1, 20_000, new PropertyRequest(ShardId.of(1), what));
     vertx.eventBus().send(((BusCarrier) messenger.carrier()).addressOf(messenger.busId()),
         frame.toFrame(ClusterIdentity.keyOf("c1")), by(client).setCodecName(Frame.Codec.NAME));

@@ -26,6 +26,7 @@ import io.borough.impl.transport.MessageType;
 import io.borough.impl.transport.OneHandler;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireWriter;
 import io.borough.info.NodeState;
@@ -87,7 +88,7 @@ class ClustersOfOneNameTest {
   }
 
   private Node node(String clusterId) {
-    FrameMessenger messenger = await(FrameMessenger.open(vertx, "test", clusterId,
+    FrameMessenger messenger = await(Messengers.open(vertx, "test", clusterId,
         new StreamOptions().setPingMs(100).setIdleTimeoutMs(1_000)));
     Node node = new Node(messenger, await(Membership.open(vertx, messenger)), new CopyOnWriteArrayList<>());
     for (Service service : Service.values()) {
@@ -154,7 +155,7 @@ class ClustersOfOneNameTest {
     ours.messenger.onPeerLost(gone::add);
     joiner.messenger.belongTo(THEIRS);
     assertThat(failureCode(joiner.request(ours, ASK))).isEqualTo(ErrorCode.NODE_UNREACHABLE);
-    FrameWriter frame = new FrameWriter(joiner.messenger.busId(), 1, 5); // as if one had been on its way
+    FrameWriter frame = new FrameWriter(joiner.messenger.busId(), 1, 5, 0); // as if one had been on its way
     frame.oneWay(ASK);
     send(ours, frame.toFrame(ClusterIdentity.keyOf(THEIRS)));
     await().until(() -> gone.contains(joiner.messenger.busId()));
@@ -208,7 +209,7 @@ class ClustersOfOneNameTest {
   }
 
   private static Frame ping(BusId sender, String clusterId) {
-    return new FrameWriter(sender, 7, 0).toFrame(ClusterIdentity.keyOf(clusterId));
+    return new FrameWriter(sender, 7, 0, 0).toFrame(ClusterIdentity.keyOf(clusterId));
   }
 
   /** Whoever would found a cluster must know of everybody, also of those that are too busy to say anything. */
@@ -246,7 +247,7 @@ class ClustersOfOneNameTest {
     }
     Node ours = node(OURS);
     Node other = node(OURS);
-    FrameWriter frame = new FrameWriter(other.messenger.busId(), 1, 0); // as by somebody who minds no rules
+    FrameWriter frame = new FrameWriter(other.messenger.busId(), 1, 0, 0); // as by somebody who minds no rules
     frame.call(1, 1_000, MessageSamples.of(type));
     frame.oneWay(MessageSamples.of(type));
     send(ours, frame.toFrame(ClusterIdentity.keyOf(OURS)));
@@ -296,7 +297,7 @@ class ClustersOfOneNameTest {
     ours.messenger.context().exceptionHandler(escaped::add);
     MessageType[] types = MessageType.values();
     for (int i = 0; i < 3_000; i++) {
-      FrameWriter frame = new FrameWriter(busId("local." + random.nextInt(20)), 1, i);
+      FrameWriter frame = new FrameWriter(busId("local." + random.nextInt(20)), 1, i, 0);
       frame.call(i, 1_000, MessageSamples.of(types[random.nextInt(types.length)]));
       frame.oneWay(MessageSamples.of(types[random.nextInt(types.length)]));
       WireWriter wire = new WireWriter();

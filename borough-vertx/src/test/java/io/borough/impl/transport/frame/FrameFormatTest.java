@@ -44,7 +44,7 @@ public class FrameFormatTest {
   private static final UUID CLUSTER = UUID.fromString("00112233-4455-6677-8899-aabbccddeeff");
 
   private static FrameWriter sample() {
-    FrameWriter frame = new FrameWriter(busId("n1"), 3, 4);
+    FrameWriter frame = new FrameWriter(busId("n1"), 3, 4, 0);
     frame.call(17, 1_000, new BootstrapRequest());
     frame.reply(18, new WriteReply(7));
     frame.fail(19, ErrorCode.mismatch(9, "it i"));
@@ -115,7 +115,7 @@ public class FrameFormatTest {
   /** One message that cannot be written must not spoil those that share its frame. */
   @Test
   void whatCannotBeWrittenLeavesNoTrace() {
-    FrameWriter frame = new FrameWriter(busId("n1"), 1, 0);
+    FrameWriter frame = new FrameWriter(busId("n1"), 1, 0, 0);
     frame.oneWay(new BootstrapRequest());
     int length = frame.length();
     byte[] tooLarge = new byte[FrameWriter.MAX_MESSAGE_BYTES + 1];
@@ -134,7 +134,7 @@ public class FrameFormatTest {
     WireWriter wire = new WireWriter().int8(FrameWriter.VERSION).int64(0).int64(0).text("n1").int64(1).int64(0);
     wire.int8(FrameWriter.CALL).int64(1).int32(10).int8(250).int32(3).raw(new byte[3], 0, 3);
     wire.int8(FrameWriter.ONE_WAY).int8(MessageType.LEADER_HINT.number()).int32(1).int8(2);
-    wire.int8(FrameWriter.REPLY).int64(2).int8(MessageType.WRITE_REPLY.number()).int32(2).int16(0x0100);
+    wire.int8(FrameWriter.REPLY).int64(2).int8(MessageType.WRITE_REPLY.number()).int32(2).int8(1).int8(0);
     wire.int8(FrameWriter.PING);
     Words words = new Words();
     new FrameReader(wire.reader()).read(words);
@@ -148,7 +148,7 @@ public class FrameFormatTest {
     WireWriter wire = new WireWriter().int8(FrameWriter.VERSION).int64(0).int64(0).text("n1").int64(1).int64(0);
     wire.int8(FrameWriter.ONE_WAY).int8(MessageType.LEADER_HINT.number()).int32(23);
     wire.int32(7).text("n1").int64(3).text("x");
-    wire.int8(FrameWriter.REPLY).int64(2).int8(MessageType.ACK.number()).int32(2).int16(0x0100);
+    wire.int8(FrameWriter.REPLY).int64(2).int8(MessageType.ACK.number()).int32(2).int8(1).int8(0);
     wire.int8(FrameWriter.CALL).int64(1).int32(10).int8(MessageType.WRITE_REPLY.number()).int32(9).int64(5).int8(6);
     Words words = new Words();
     new FrameReader(wire.reader()).read(words);

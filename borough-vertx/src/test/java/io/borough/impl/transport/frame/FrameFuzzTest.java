@@ -4,6 +4,8 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MessageSamples;
@@ -16,6 +18,7 @@ import io.borough.impl.transport.MessageType;
 import io.borough.impl.transport.OneHandler;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.impl.wire.WireWriter;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.LongTest;
@@ -53,7 +56,7 @@ class FrameFuzzTest {
 
   private final Vertx vertx = new WatchedVertx().get();
   private final List<Throwable> escaped = new CopyOnWriteArrayList<>();
-  private final ClientRuntime node = new ClientRuntime(new BoroughOptions());
+  private final ClientRuntime node = new ClientRuntime(new BoroughOptions(), Ticker.SYSTEM, NodeClock.SYSTEM);
   private FrameMessenger messenger;
   private FrameMessenger friend;
   private long frames;
@@ -63,7 +66,7 @@ class FrameFuzzTest {
     vertx.exceptionHandler(escaped::add);
     await(node.open(vertx, "c1"));
     messenger = (FrameMessenger) node.messenger();
-    friend = await(FrameMessenger.open(vertx, new BoroughOptions().getClusterName(), "c1",
+    friend = await(Messengers.open(vertx, new BoroughOptions().getClusterName(), "c1",
         new BoroughOptions().getStream()));
     for (Service service : EnumSet.complementOf(EnumSet.copyOf(REAL))) {
       await(messenger.handle(OneHandler.of(service, FrameFuzzTest::answer)));

@@ -59,8 +59,8 @@ class HostilePeerTest {
 
   @BeforeEach
   void open(Vertx vertx) {
-    node = await(FrameMessenger.open(vertx, "test", "c1", new StreamOptions()));
-    client = await(FrameMessenger.open(vertx, "test", "c1", new StreamOptions().setMaxPendingCalls(1_000_000)));
+    node = await(Messengers.open(vertx, "test", "c1", new StreamOptions()));
+    client = await(Messengers.open(vertx, "test", "c1", new StreamOptions().setMaxPendingCalls(1_000_000)));
     await(node.handle(OneHandler.of(Service.RAFT, taken::add)));
     await(node.handle(OneHandler.of(Service.HANDLER, taken::add)));
   }
@@ -137,7 +137,7 @@ class HostilePeerTest {
 
   @Test
   void aFrameOfMoreMessagesThanANodeWritesIsNotReadToItsEnd(Vertx vertx) {
-    FrameWriter frame = new FrameWriter(client.busId(), 1, 0);
+    FrameWriter frame = new FrameWriter(client.busId(), 1, 0, 0);
     for (int i = 0; i < 3 * FrameWriter.MAX_FRAME_BYTES; i++) {
       frame.ping();
     }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.impl.membership.Membership;
+import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.options.StreamOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Vertx;
@@ -27,9 +29,10 @@ class FirstConnectionsTest {
     try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       slow.setSoTimeout(60_000);
       String address = "127.0.0.1:" + slow.getLocalPort();
-      SocketConfig config = new SocketConfig("test", true, "127.0.0.1", 0, () -> List.of(address), null);
+      SocketConfig config = new SocketConfig("test", true, "127.0.0.1", 0, new HostAndPort("127.0.0.1", 0),
+          () -> List.of(address), null);
       FrameMessenger messenger =
-          await(FrameMessenger.open(vertx, new SocketCarrier(vertx, config, () -> 0), "", new StreamOptions()));
+          await(Messengers.open(vertx, new SocketCarrier(vertx, config, () -> 0), "", new StreamOptions()));
       Membership membership = await(Membership.open(vertx, messenger));
       try {
         Socket silent = slow.accept();

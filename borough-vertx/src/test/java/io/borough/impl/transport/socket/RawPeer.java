@@ -75,7 +75,7 @@ public final class RawPeer implements AutoCloseable {
 
   /** Returns the next frame, for {@link #send}. */
   public FrameWriter frame() {
-    return new FrameWriter(id, 1, seq++);
+    return new FrameWriter(id, 1, seq++, 0);
   }
 
   /** Sends a frame on a connection. */

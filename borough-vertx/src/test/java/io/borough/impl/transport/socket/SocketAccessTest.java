@@ -29,6 +29,7 @@ import io.borough.impl.transport.frame.FrameWriter;
 import io.borough.impl.transport.frame.Lane;
 import io.borough.impl.transport.frame.PeerIdentity;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.transport.peer.Messengers;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.options.BoroughOptions;
@@ -110,7 +111,7 @@ class SocketAccessTest {
     if (own != null) {
       certificates.add(own);
     }
-    FrameMessenger messenger = await(FrameMessenger.open(vertx, network.carrier((VertxInternal) vertx, isNode, own),
+    FrameMessenger messenger = await(Messengers.open(vertx, network.carrier((VertxInternal) vertx, isNode, own),
         "c1", new StreamOptions()));
     messengers.add(messenger);
     for (Service service : Service.values()) {
@@ -212,7 +213,7 @@ class SocketAccessTest {
       } else if (type.service() != null) { // of replies, nobody waits for one that was not asked for
         allowed.add(type);
       }
-      FrameWriter frame = new FrameWriter(client.busId(), link++, 0); // as by somebody who minds no rules
+      FrameWriter frame = new FrameWriter(client.busId(), link++, 0, 0); // as by somebody who minds no rules
       if (type.mayBeOneWay()) {
         frame.oneWay(MessageSamples.of(type));
       } else {
@@ -264,7 +265,7 @@ class SocketAccessTest {
     FrameMessenger node = open(new SecurityOptions(), "test", true);
     FrameMessenger client = open(new SecurityOptions(), "test", false);
     await().until(() -> haveMet(node, client));
-    FrameWriter frame = new FrameWriter(busId("another.0000000000000001"), 1, 0);
+    FrameWriter frame = new FrameWriter(busId("another.0000000000000001"), 1, 0, 0);
     frame.call(1, 20_000, ASK);
     write(client, node, frame);
     await().until(() -> node.refusals().count() == 1);
@@ -312,7 +313,7 @@ class SocketAccessTest {
 
   private static void write(SocketCarrier from, BusId busId, long link, MessageType type, FrameMessenger to,
       String clusterId) {
-    FrameWriter frame = new FrameWriter(busId, link, 0);
+    FrameWriter frame = new FrameWriter(busId, link, 0, 0);
     frame.call(1, 1_000, MessageSamples.of(type));
     Frame whole = frame.toFrame(ClusterIdentity.keyOf(clusterId));
     to.context().runOnContext(now -> from.outputs(to.busId()).get(Lane.DATA.ordinal()).write(whole));
@@ -356,7 +357,7 @@ class SocketAccessTest {
     FrameMessenger node = open(new SecurityOptions(), "test", true);
     BusId name = busId("pinger.0000000000000001");
     SocketCarrier pinger = connect(name, false, new SecurityOptions(), node);
-    FrameWriter frame = new FrameWriter(name, 1, 0);
+    FrameWriter frame = new FrameWriter(name, 1, 0, 0);
     for (int i = 0; i < 1_000; i++) {
       frame.ping();
     }
@@ -371,7 +372,7 @@ class SocketAccessTest {
   @Test
   void whoeverAsksAndDoesNotReadIsDisconnected() {
     LossyCarrier stuck = new LossyCarrier(network.carrier((VertxInternal) vertx));
-    FrameMessenger node = await(FrameMessenger.open(vertx, stuck, "c1", new StreamOptions().setMaxOutboxBytes(1 << 16)
+    FrameMessenger node = await(Messengers.open(vertx, stuck, "c1", new StreamOptions().setMaxOutboxBytes(1 << 16)
         .setPeerBudgetBytes(1 << 16).setWindowBytes(1 << 16).setMaxStreams(1)));
     messengers.add(node);
     String why = "x".repeat(4_000);
@@ -444,7 +445,7 @@ class SocketAccessTest {
     SocketConfig config = new SocketConfig("test", true, "127.0.0.1", 0, new HostAndPort("fd00::1", 17_001),
         () -> List.of("127.0.0.1:" + port), null);
     messengers.add(
-        await(FrameMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config, Ticker.SYSTEM), "c1",
+        await(Messengers.open(vertx, new SocketCarrier((VertxInternal) vertx, config, Ticker.SYSTEM), "c1",
             new StreamOptions())));
     await(told.future());
   }

@@ -252,7 +252,8 @@ class SqlCopyTest {
 
     stopCopies();
     borough.stop().await();
-    assertThat(BoroughCommand.run(new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), false),
+    assertThat(BoroughCommand.run(new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), false,
+        false),
         "restore", "--from", folder.resolve("backups-first").toString(), "--backup", backup, "--copies", "1",
         "--data", folder.resolve("restored").toString())).isZero();
     startNode("restored");

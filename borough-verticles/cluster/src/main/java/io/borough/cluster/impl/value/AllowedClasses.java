@@ -38,12 +38,11 @@ public final class AllowedClasses {
   private final ClassLoader loader;
   private final RenamedFields renamed;
 
-  /** Allows the values of the JDK and Vert.x, classes with their serializable superclasses, and whole packages. */
-  public AllowedClasses(Set<Class<?>> allowed, Set<String> packages) {
-    this(allowed, packages, false);
-  }
-
-  /** Allows the same, and says whether a class is refused in which a stored field seems renamed. */
+  /**
+   * Allows the values of the JDK and Vert.x, classes with their serializable superclasses, and whole packages.
+   *
+   * @param refuseRenamedFields whether a class is refused in which a stored field seems renamed
+   */
   public AllowedClasses(Set<Class<?>> allowed, Set<String> packages, boolean refuseRenamedFields) {
     renamed = new RenamedFields(refuseRenamedFields);
     for (Class<?> type : allowed) {

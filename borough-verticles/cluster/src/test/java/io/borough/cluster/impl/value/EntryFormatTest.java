@@ -234,9 +234,9 @@ class EntryFormatTest {
       int made = TRAPS_MADE.get();
       assertRefused(() -> format.readValue(stored), "$Trap", "is not allowed");
       assertThat(TRAPS_MADE).hasValue(made);
-      new EntryFormat(new AllowedClasses(Set.of(), Set.of("io.borough.cluster"))).readValue(stored);
+      new EntryFormat(new AllowedClasses(Set.of(), Set.of("io.borough.cluster"), false)).readValue(stored);
       assertThat(TRAPS_MADE).hasValue(made + 1);
-      EntryFormat ofAnotherPackage = new EntryFormat(new AllowedClasses(Set.of(), Set.of("io.borough.clu")));
+      EntryFormat ofAnotherPackage = new EntryFormat(new AllowedClasses(Set.of(), Set.of("io.borough.clu"), false));
       assertRefused(() -> ofAnotherPackage.readValue(stored), "is not allowed");
     }
     Buffer proxy =
@@ -344,7 +344,7 @@ class EntryFormatTest {
   }
 
   private static EntryFormat allowing(Class<?>... classes) {
-    return new EntryFormat(new AllowedClasses(Set.of(classes), Set.of()));
+    return new EntryFormat(new AllowedClasses(Set.of(classes), Set.of(), false));
   }
 
   /** Returns what a writer without any check would store. */

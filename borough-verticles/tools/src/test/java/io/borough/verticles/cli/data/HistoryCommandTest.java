@@ -52,7 +52,7 @@ class HistoryCommandTest {
 
   @Test
   void eachChangeIsOneLineAndEachWriteOneObject() throws IOException {
-    StoredMessage message = new StoredMessage(StoredMessage.encode(Payload.of("hi")), null, null);
+    StoredMessage message = new StoredMessage(StoredMessage.encode(Payload.of("hi")), null, null, 0, null, null);
     Buffer refused = message.with(new StoredMessage.Refusal(1, new HandlerRefusal(409, "NO", "", null), null))
         .toBuffer();
     try (ScriptedLog log = new ScriptedLog(folder)) {

@@ -17,7 +17,7 @@ final class FakeNodeMain {
     }
     Thread leftOver = new Thread(() -> Promise.promise().future().await(), "a library's thread");
     leftOver.start(); // not a daemon: it would keep a process that just returns from main
-    Console console = new Console(System.in, System.out, System.err, System.getenv(), false);
+    Console console = new Console(System.in, System.out, System.err, System.getenv(), false, false);
     int exitCode = BoroughCommand.execute(console, new CommandLine(new NodeCommand(console, options -> node)));
     System.err.println("done: " + node.done);
     System.exit(exitCode);

@@ -22,7 +22,7 @@ public final class PreparedNode {
    * @param arguments "node" and its flags
    */
   public static void run(Consumer<Borough> prepare, String... arguments) {
-    Console console = new Console(System.in, System.out, System.err, System.getenv(), false);
+    Console console = new Console(System.in, System.out, System.err, System.getenv(), false, false);
     System.setOut(System.err);
     NodeCommand command = new NodeCommand(console, options -> {
       Borough node = Borough.create(options);
@@ -35,7 +35,7 @@ public final class PreparedNode {
 
   /** Runs a node that is given an application's deployments at its start; otherwise as {@link #run}. */
   public static void runDeploying(Function<Borough, Future<?>> deployments, String... arguments) {
-    Console console = new Console(System.in, System.out, System.err, System.getenv(), false);
+    Console console = new Console(System.in, System.out, System.err, System.getenv(), false, false);
     System.setOut(System.err);
     NodeFlags flags = new NodeFlags();
     Callable<Integer> command = () -> new NodeProcess(Borough.create(flags.toOptions(console)),

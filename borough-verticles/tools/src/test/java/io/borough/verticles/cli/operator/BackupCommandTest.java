@@ -33,6 +33,7 @@ import io.borough.verticles.access.Tokens;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.cli.Run;
 import io.borough.verticles.cluster.lives.DataFiles;
@@ -295,7 +296,8 @@ class BackupCommandTest {
       DataFiles.copy(data, killed.get(killed.size() - 1));
     };
     try (BackupTarget backups = new BackupTarget(BackupStores.open("--from", first.toString()))) {
-      new Restore(backups, backups.manifest(BackupId.parse(firstId)), bytes -> kill.run()).into(data, "borough");
+      new Restore(backups, Chain.Route.of(backups.manifest(BackupId.parse(firstId))), bytes -> kill.run())
+          .into(data, "borough");
     }
     Files.createFile(data.resolve("restoring")); // as just before the last step
     kill.run();
@@ -315,7 +317,7 @@ class BackupCommandTest {
     try (BackupTarget backups = new BackupTarget(BackupStores.open("--from", copy.toString()))) {
       Manifest read = backups.manifest(BackupId.parse(firstId));
 
-      assertThatThrownBy(() -> new Restore(backups, read, bytes -> LocalCluster.delete(copy))
+      assertThatThrownBy(() -> new Restore(backups, Chain.Route.of(read), bytes -> LocalCluster.delete(copy))
           .into(folder.resolve("data"), "borough")).hasMessageContainingAll(firstId + " was deleted", "backup.keep");
       assertThatThrownBy(() -> new BackupVerifier(backups, folder, bytes -> { }).verify(read))
           .hasMessageContaining(firstId + " was deleted");

@@ -151,7 +151,7 @@ final class DamagedCopies {
   private void checkLogFile(String object) {
     byte[] bytes = damage(read(object));
     assertFails(() -> {
-      try (LogFile.Reader reader = new LogFile.Reader(new ByteArrayInputStream(bytes), object)) {
+      try (LogFile.Reader reader = new LogFile.Reader(new ByteArrayInputStream(bytes), object, null)) {
         Stream.generate(reader::next).takeWhile(Objects::nonNull).forEach(entry -> { });
       }
     }, ErrorCode.CORRUPT_DATA, object);

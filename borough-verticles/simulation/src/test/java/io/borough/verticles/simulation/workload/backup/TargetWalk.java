@@ -160,7 +160,7 @@ final class TargetWalk {
     if (random.nextInt(6) > 0 && (mayBegin || log != null)) {
       long timeMs = 1_000 * id.number();
       Moment moment = new Moment(CLUSTER, id.number(), before == null ? 0 : before, timeMs, 11, 1, List.of(
-          new Moment.Cut(SHARD, new UUID(1, 2), NODE, 3, 2 * id.number(), 4, anyLong(), timeMs + 10, log)));
+          new Moment.Cut(SHARD, new UUID(1, 2), NODE, 3, 2 * id.number(), 4, anyLong(), timeMs + 10, log)), List.of());
       target.log().complete(moment);
       target.log().discard(id); // as after a lost reply
       moments.put(id.number(), moment);

@@ -37,7 +37,7 @@ record Terminal(String failure, String warnings, List<JsonObject> lines) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Console console =
-        new Console(InputStream.nullInputStream(), out, new PrintStream(err, true, UTF_8), Map.of(), false);
+        new Console(InputStream.nullInputStream(), out, new PrintStream(err, true, UTF_8), Map.of(), false, false);
     Supplier<Console> parent = () -> console;
     List<String> arguments = new ArrayList<>(List.of("command", "--from", users.backupFolder().toString(),
         "--scratch", users.cluster().folder().toString(), "--output", "json"));
