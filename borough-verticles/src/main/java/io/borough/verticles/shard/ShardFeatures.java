@@ -23,7 +23,7 @@ import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.shard.task.TaskLoad;
 import io.borough.verticles.shard.term.ShardFeature;
 import io.borough.verticles.shard.time.DueAlarm;
-import io.borough.verticles.shard.timer.ShardTimers;
+import io.borough.verticles.shard.timer.TimerDuties;
 import io.borough.verticles.shard.timer.TimerDriver;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -77,7 +77,7 @@ public final class ShardFeatures {
         vertx, config, messenger, core.peers(), routes, core.replicas(), core.logs(), core.workers(), core.eventLoop());
     behind = new LagMetrics(config.ticker(), routes, timers.stats(), outboxes, tasks, core.clocks());
     all = List.of(
-        new ShardTimers(timers, routes),
+        new TimerDuties(timers, routes),
         outboxes,
         new MarkDriver(messenger, routes, setup.courier(), config.features(), scheduler, pollMs),
         tasks,

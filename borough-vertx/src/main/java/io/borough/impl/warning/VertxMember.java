@@ -56,7 +56,15 @@ public enum VertxMember {
   VertxMember(String owner, String name, String loss) {
     this.description = "io.vertx.core." + owner + "." + name + ", so " + loss;
     this.member = find("io.vertx.core." + owner, name);
-    this.isOpen = member != null && member.trySetAccessible();
+    this.isOpen = member != null && open(member);
+  }
+
+  private static boolean open(AccessibleObject member) {
+    try {
+      return member.trySetAccessible();
+    } catch (SecurityException e) {
+      return false;
+    }
   }
 
   private static AccessibleObject find(String owner, String name) {
@@ -65,7 +73,7 @@ public enum VertxMember {
       return !name.endsWith(")") ? type.getDeclaredField(name) : Stream.of(type.getDeclaredMethods())
           .filter(each -> name.equals(Stream.of(each.getParameterTypes()).map(Class::getSimpleName)
               .collect(Collectors.joining(", ", each.getName() + "(", ")")))).findAny().orElse(null);
-    } catch (ReflectiveOperationException | LinkageError e) {
+    } catch (ReflectiveOperationException | LinkageError | SecurityException e) {
       return null;
     }
   }

@@ -25,11 +25,11 @@ import java.util.Set;
  * flight for each group.
  */
 public final class ExpiryDriver {
-  static final int FIRST_LIMIT = 256;
-  static final int LAST_LIMIT = 2_048; // a few milliseconds of the shard's time
-  static final long LONGEST_PAUSE_MS = 100;
-  static final long SHORTEST_PAUSE_MS = 3; // about as long as the removal takes: half of the shard's time is left
-  static final long MAX_SILENCE_MS = 60_000;
+  public static final int FIRST_LIMIT = 256;
+  public static final int LAST_LIMIT = 2_048; // a few milliseconds of the shard's time
+  public static final long LONGEST_PAUSE_MS = 100;
+  public static final long SHORTEST_PAUSE_MS = 3; // about as long as the removal takes: half of the shard's time is left
+  public static final long MAX_SILENCE_MS = 60_000;
 
   /** How many entries are removed at once, and the pause after it. */
   private record Pace(int limit, long pauseMs) {

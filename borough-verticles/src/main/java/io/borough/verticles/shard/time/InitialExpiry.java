@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class InitialExpiry {
   /** 2,000 ms: with an election, that fits into the default deadline of a call. */
-  static final long MAX_MS = 2_000;
+  public static final long MAX_MS = 2_000;
 
   private final LedShard shard;
   private final Ticker ticker;

@@ -11,7 +11,7 @@ import java.util.Collection;
  *
  * @param routes tells how old due timers may be while a restored cluster rests
  */
-public record ShardTimers(TimerDriver driver, RoutingTable routes) implements ShardFeature {
+public record TimerDuties(TimerDriver driver, RoutingTable routes) implements ShardFeature {
   @Override
   public void poll(Replica replica) {
     changed(replica);
