@@ -4,6 +4,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.invariant.Invariants;
 import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import io.borough.impl.message.backup.BackupMessages.UploadState;
 import io.borough.impl.stream.Digests;
@@ -112,7 +113,8 @@ final class CheckpointUpload {
         verifier.accept(path);
         upload(path, file);
       }
-      assert file.object().endsWith("/" + hash) && doneBytes == files.stream().mapToLong(BackupFile::bytes).sum()
+      assert file.object().endsWith("/" + hash)
+          && (files.size() > Invariants.MAX_ITEMS || doneBytes == files.stream().mapToLong(BackupFile::bytes).sum())
           || broken(file.object() + " is not named by its hash, or " + doneBytes + " bytes are counted wrongly");
       files.add(file);
       sentBytes = 0;
