@@ -34,6 +34,7 @@ class InternalsDocTest {
   private static final Path MAP = ROOT.resolve("docs/internals/source-map.md");
   private static final Path CORE = ROOT.resolve("docs/internals/core.md");
   private static final Path DESIGN = ROOT.resolve("docs/internals/design.md");
+  private static final Path STORAGE = ROOT.resolve("docs/internals/storage.md");
   private static final Path GUARANTEES = ROOT.resolve("docs/reference/guarantees.md");
   private static final Path CONTRIBUTING = ROOT.resolve("CONTRIBUTING.md");
   private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
@@ -150,8 +151,8 @@ class InternalsDocTest {
   }
 
   @Test
-  void theDesignHasExactlyTheKeySpaces() throws IOException {
-    assertThat(listed(DESIGN, "Storage")).containsExactlyInAnyOrderElementsOf(
+  void theStoragePageHasExactlyTheKeySpaces() throws IOException {
+    assertThat(listed(STORAGE, "Key spaces")).containsExactlyInAnyOrderElementsOf(
         Stream.of(KeySpace.values()).map(space -> "%02X".formatted(space.id())).toList());
   }
 
@@ -215,7 +216,12 @@ class InternalsDocTest {
   /** A name that the pattern does not read would never be missing. */
   @Test
   void namesAreRead() throws IOException {
-    assertThat(names(MAP)).hasSizeGreaterThan(150).contains("io.borough", "Partition");
+    assertThat(names(MAP)).contains("io.borough", "Partition");
+    Set<String> ofMapAndPaths = names(MAP);
+    for (String page : List.of("node", "timers", "messages", "tasks", "feeds", "views")) {
+      ofMapAndPaths.addAll(names(MAP.resolveSibling(page + ".md")));
+    }
+    assertThat(ofMapAndPaths).hasSizeGreaterThan(150);
     assertThat(names(CORE)).hasSizeGreaterThan(75).contains("shard.WriteHandler.write");
     assertThat(exists("Partition.put")).isTrue();
     assertThat(exists("io.borough.Partition.put")).isTrue();

@@ -204,7 +204,7 @@ class TablePurgeTest extends OpenStore {
     assertThat(replaced.values().stream().mapToLong(Long::longValue).sum()).isLessThan(5 << 20);
   }
 
-  /** Prints the figures of docs/reference/performance.md. Partitions of ten entries are written in no order. */
+  /** Prints the bytes that each erasure rewrites. Partitions of ten entries are written in no order. */
   @Test
   @LongTest
   @Timeout(value = 30, unit = TimeUnit.MINUTES)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The console of a large cluster. It prints the figures of docs/reference/performance.md, and asserts only what does
+ * The console of a large cluster. It prints its figures (see docs/internals/measuring.md), and asserts only what does
  * not depend on the machine's speed.
  */
 @ProcessTest
