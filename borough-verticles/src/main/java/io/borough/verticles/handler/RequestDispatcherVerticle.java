@@ -58,6 +58,7 @@ import java.util.function.Supplier;
 public final class RequestDispatcherVerticle extends VerticleBase implements MetricSource {
   private static final long POLL_MS = 10;
   private static final long DEPLOYING_MS = 50; // between two polls for the handlers of a node that starts
+  /** How long requests wait for missing handlers after a start or an undeployment, since they may soon be deployed. */
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final SeenRetries retries = new SeenRetries();
