@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 final class ReopenBackoff {
   private static final Backoff BACKOFF = new Backoff(1_000, 60_000);
   private static final long CALM_NANOS = TimeUnit.MINUTES.toNanos(10);
-  private static final int MAX_OPENINGS = 8;
+  private static final int MAX_OPENINGS = 8; // a fault that outlasts them is not a brief one
 
   private final Map<UUID, Pause> pauses = new HashMap<>();
   private final Ticker ticker;
