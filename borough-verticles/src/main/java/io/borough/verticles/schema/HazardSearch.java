@@ -42,10 +42,10 @@ import org.slf4j.Logger;
  */
 final class HazardSearch {
   private static final Logger LOG = EscapingLogger.of(HazardSearch.class);
-  private static final long SEARCH_MS = 15_000;
+  private static final long SEARCH_MS = 15_000; // a node's start waits for the search
   private static final int AT_ONCE = 32;
   private static final int MAX_ENTRIES = 2_500; // above the steps and undos of a run
-  private static final int MAX_CALLS = 1_000;
+  private static final int MAX_CALLS = 1_000; // of each kind in a partition, so that others are searched too
   private static final String PARTIAL = " Only a part of the data was searched.";
 
   private final SchemaHost host;

@@ -22,7 +22,7 @@ import java.util.function.Function;
  */
 final class ReadAhead implements Sink {
   private static final long ALL = Long.MAX_VALUE;
-  private static final int ARC_BYTES = 1 << 20;
+  private static final int ARC_BYTES = 1 << 20; // so that one busy arc does not take what the node's feeds share
   private static final int FEED_BYTES = 4 << 20; // for the arcs whose changes wait only for the reader
   private static final int PAGE_OVERHEAD_BYTES = 256;
 
