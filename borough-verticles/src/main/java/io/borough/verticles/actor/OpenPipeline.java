@@ -71,8 +71,8 @@ final class OpenPipeline {
   private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.TurnChain");
   private static final int MAX_TURNS = 256; // for which a direct write waits, and whose writes are on their way
   private static final int EXTEND_EVERY = 32; // writes
-  private static final long MAX_BYTES = 4 << 20;
-  private static final long MAX_NANOS = 250_000_000;
+  private static final long MAX_BYTES = 4 << 20; // of the pending writes, which stay in memory
+  private static final long MAX_NANOS = 250_000_000; // so that slow turns do not keep direct writes waiting
   private static final long OUTCOME_MS = 60_000; // how long commit handlers wait for a write of unknown outcome
 
   private final LocalReplicas replicas;

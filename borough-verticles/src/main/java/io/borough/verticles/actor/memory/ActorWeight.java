@@ -17,7 +17,7 @@ public final class ActorWeight {
 
   /** From this size G1 gives an array whole regions of a small heap, of which up to half stays unused. */
   private static final int HUGE_BYTES = 500 << 10;
-  private static final int MAX_READ_BYTES = 4 << 20;
+  private static final int MAX_READ_BYTES = 4 << 20; // an activation that reads more is unlikely to keep it all
   private static final long MAX_FIELD_BYTES = 1L << 40; // above any limit, and sums of it do not overflow
 
   private enum Use { REQUESTS, STREAMS, IDLE, ENDED }

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 final class IdleLimit {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long MIN_BYTES = 4 * ActorWeight.BASE_BYTES;
+  /** The heap is full when a collection leaves so much of it in use. */
   private static final int LIVE_PERCENT = 75;
   /** The old generation of some collectors is smaller than three quarters of the heap. */
   private static final int LIVE_PERCENT_OF_OLD = 90;
