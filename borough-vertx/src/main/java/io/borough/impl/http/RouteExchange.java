@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * <p>Thread: the request's context, unless a method says otherwise.
  */
 public final class RouteExchange {
-  private static final long DRAIN_MS = 30_000;
+  private static final long DRAIN_MS = 30_000; // a client that is still sending would lose the response
 
   private final HttpServerRequest request;
   private final HttpServerResponse response;

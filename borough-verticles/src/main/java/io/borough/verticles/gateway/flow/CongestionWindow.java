@@ -17,7 +17,7 @@ final class CongestionWindow {
   private static final long FIRST_BYTES = 4 << 20;
   private static final long MAX_BYTES = 32 << 20;
   private static final long STEP_BYTES = 128 * 1_024;
-  private static final long QUEUEING_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+  private static final long QUEUEING_NANOS = TimeUnit.MILLISECONDS.toNanos(25); // a longer delay counts as a queue
   private static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final int MAX_PAUSE = 4; // times as long as the request before it
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
