@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Accepts connections at a node's port no faster than their event loops take them. The bounds of connections are kept
  * on those loops, so that an acceptor that ran ahead could use up the file descriptors. Further connections wait in the
- * backlog of the operating system, where they need none.
+ * backlog of the operating system, where they need none. The ports of gRPC and Hazelcast have no such throttle.
  *
  * <p>Thread: the acceptor's. One instance for each listening socket.
  */
