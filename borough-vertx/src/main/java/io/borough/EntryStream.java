@@ -27,9 +27,10 @@ import java.util.function.Function;
  * </ul>
  *
  * <p>A scan without a handler waits for another one. A reader that also removes the exception handler and leaves the
- * scan unpaused gives it up, as a failed pipe and the Vert.x bindings of RxJava and Mutiny do. Unless the scan is
- * paused or gets a handler again, its snapshot is then freed after a second, or when this node has given up 16 further
- * scans. A later reader gets the entries that were fetched, and then {@code SCAN_EXPIRED}.
+ * scan unpaused gives it up, as a failed pipe and the Vert.x bindings of RxJava and Mutiny do. Such a scan does not
+ * count against {@code maxOpenScans}, but keeps its snapshot for up to {@code scanIdleMs}, so that another reader can
+ * continue it; {@link #close()} frees the snapshot at once. A node with many such scans drops the oldest sooner. A
+ * reader that comes too late gets the entries that were fetched, and then {@code SCAN_EXPIRED}.
  *
  * <p>A handler that throws fails the scan, with a {@link io.borough.error.BoroughException} made from the throwable.
  */
