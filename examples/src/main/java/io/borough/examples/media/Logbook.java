@@ -21,6 +21,7 @@ public final class Logbook extends RequestVerticle {
     super("log/*");
   }
 
+  // snippet: logbook-handle
   @Override
   protected Future<Payload> handle(Request request) {
     TypedPartition<Long, Line> log = request.partition().as(Codec.int64(), LINES);
@@ -38,6 +39,7 @@ public final class Logbook extends RequestVerticle {
       default -> throw new HandlerException(400, "NO_SUCH_ACTION", "a log has no action " + action);
     };
   }
+  // end
 
   // snippet: logbook-append
   private static Payload append(Request request, TypedPartition<Long, Line> log) {

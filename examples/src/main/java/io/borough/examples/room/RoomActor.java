@@ -25,9 +25,10 @@ public final class RoomActor extends ServiceActor implements Room {
   private final Table<String, Boolean> here = declareTable("here", String.class, Boolean.class); // rows that expire
   private final Table<String, Long> read = declareTable("read", String.class, Long.class);
   // end
-  private final Subscribers<Message> readers = new Subscribers<>();
 
   // snippet: room
+  private final Subscribers<Message> readers = new Subscribers<>();
+
   @Override
   public Future<ReadStream<Message>> news(long after) {
     return messages(after + 1).map(missed -> readers.add(missed, PAGE));

@@ -64,6 +64,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -485,6 +486,18 @@ class ExposedAddressTest {
           .invoke(null, node, vertx));
 
       assertThat(results).isEqualTo("[7, [b, a], {\"a\":1}, {tea=1.5}, Q, 409]");
+    }
+  }
+
+  @Test
+  void theProxyOfTheGuideCallsItsTill(@TempDir Path folder) throws Exception {
+    List<Path> sources = Stream.of("package-info", "Till", "TillActor", "Tills")
+        .map(name -> Path.of("src/codegen/cash", name + ".java")).toList();
+    try (URLClassLoader cash = GeneratedProxy.compile(folder, sources)) {
+      Object total = await((Future<?>) cash.loadClass("cash.Tills").getMethod("serveAndAdd", Borough.class, Vertx.class)
+          .invoke(null, node, vertx));
+
+      assertThat(total).isEqualTo(250L);
     }
   }
 
