@@ -29,7 +29,7 @@ final class KeptStreams {
   private static final long POLL_MS = 250;
   /** 5 s: a node that is cut off during a split never learns how the split ends. */
   private static final long SPLIT_PATIENCE_MS = 5_000;
-  private static final long SILENCE_MS = 5_000;
+  private static final long SILENCE_MS = 5_000; // after a move, a reply's stream is logged if it is silent so long
 
   private final Context context;
   private final RoutingTable routes;

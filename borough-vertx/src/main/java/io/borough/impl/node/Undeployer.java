@@ -22,7 +22,7 @@ import java.util.Map;
  * which verticle is whose child. Thread: any.
  */
 final class Undeployer {
-  private static final long WARN_MS = 15_000;
+  private static final long WARN_MS = 15_000; // then the log names the verticles that the stop still waits for
   private static final EscapingLog LOG = new EscapingLog(Undeployer.class);
 
   private final VertxInternal vertx;

@@ -31,7 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread: any.
  */
 public final class OwnMessages implements Handler<DeliveryContext<Object>> {
-  private static final long HOLD_MS = 10_000;
+  private static final long HOLD_MS = 10_000; // a frame that an outbound interceptor holds for so long is lost
   private static final DeliveryOptions CLUSTERED = new DeliveryOptions().setTracingPolicy(TracingPolicy.IGNORE);
   private static final DeliveryOptions LOCAL = new DeliveryOptions(CLUSTERED).setLocalOnly(true);
   private static final DeliveryOptions FRAMES = new DeliveryOptions(CLUSTERED).setCodecName(Frame.Codec.NAME);
