@@ -1,5 +1,7 @@
 package io.borough.verticles.planner;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Evens out how many items nodes hold for their weight, with as few shifts as that takes.
@@ -25,6 +28,7 @@ final class LoadBalancer {
   private final NodeLoads loads;
   private final int[] holders; // by item
   private final BitSet[] held; // by node
+  private final int[] others; // by node: its load besides the items
 
   /**
    * A balancer without items.
@@ -38,6 +42,7 @@ final class LoadBalancer {
     holders = new int[itemCount];
     Arrays.fill(holders, NONE);
     held = new BitSet[nodes.count()];
+    others = IntStream.range(0, nodes.count()).map(loads::count).toArray();
     Arrays.setAll(held, node -> new BitSet());
   }
 
@@ -51,6 +56,8 @@ final class LoadBalancer {
     holders[item] = node;
     loads.add(node);
     held[node].set(item);
+    assert before == NONE || loads.count(before) == others[before] + held[before].cardinality()
+        || broken("the load of node " + before + " is not that of its items");
   }
 
   /** Returns the node that an item is assigned to, or -1. */

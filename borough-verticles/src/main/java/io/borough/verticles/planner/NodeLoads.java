@@ -44,6 +44,10 @@ final class NodeLoads {
     return loads;
   }
 
+  int count(int node) {
+    return counts[node];
+  }
+
   void add(int node) {
     counts[node]++;
   }

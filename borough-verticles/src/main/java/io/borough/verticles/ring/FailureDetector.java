@@ -60,7 +60,6 @@ final class FailureDetector {
         found.add(node.nodeId());
       }
     }
-    assert found.stream().noneMatch(live::contains) || broken("a live node is among the unreachable " + found);
     return found;
   }
 
@@ -71,5 +70,6 @@ final class FailureDetector {
         unreachableSince.putIfAbsent(node.nodeId(), nowNanos);
       }
     }
+    assert live.stream().noneMatch(unreachableSince::containsKey) || broken("a live node counts as unreachable");
   }
 }

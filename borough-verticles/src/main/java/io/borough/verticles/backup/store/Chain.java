@@ -171,7 +171,12 @@ public final class Chain {
    * @throws BoroughException {@code NOT_FOUND}, with the cause and the times that can be reached
    */
   public Route through(long timeMs) {
-    return route(runAt(timeMs), moment -> isBackup(moment) && moment.untilMs() <= timeMs);
+    List<MomentId> run = runAt(timeMs);
+    Route route = route(run, moment -> isBackup(moment) && moment.untilMs() <= timeMs);
+    assert route.moments().size() == run.size() - 1
+        || run.get(run.size() - 1 - route.moments().size()).untilMs() <= timeMs
+        || broken("a route through a time begins with a later write");
+    return route;
   }
 
   /** Returns the route from a backup to the end of its run. It has no log backups if no log continues the backup. */
