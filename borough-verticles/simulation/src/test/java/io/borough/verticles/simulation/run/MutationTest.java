@@ -85,11 +85,11 @@ class MutationTest {
     assertThat(failure("Quotas", 3)).contains("exceeds the cluster's rate");
   }
 
-  /** With the first seed a wrong result leads into a branch that awaits a further signal, so the run has no end. */
+  /** With earlier seeds a wrong result leads into another branch, so the run fails before its effects are compared. */
   @Test
   void withoutTheDigestOfArgumentsARunHasOtherEffectsThanItsScript() throws Exception {
     replace(WORKFLOWS.resolve("impl/Arguments.java"), " + text)", ")");
-    assertThat(failure("Scripts", 2))
+    assertThat(failure("Scripts", 3))
         .containsPattern("(bookings|reversals|result|fees) of Script|OTHER_RECEIPT");
   }
 
