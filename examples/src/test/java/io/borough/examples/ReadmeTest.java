@@ -6,7 +6,9 @@ import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,15 +21,16 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The README and the guides show code that runs. A snippet is a block of Java below {@code <!-- snippet: name -->}; it
- * equals the region {@code // snippet: name} to {@code // end} of an example, without its indentation.
+ * equals the region {@code // snippet: name} to {@code // end} of an example, without its indentation. A region
+ * may contain others, whose markers are no part of it.
  */
 @UnitTest
 class ReadmeTest {
   private static final Path README = Path.of("..", "README.md");
   private static final List<Path> SOURCES =
       List.of(Path.of("src"), Path.of("spring", "src"), Path.of("bridges", "src"));
-  private static final Pattern REGION =
-      Pattern.compile("(?ms)^ *// snippet: (\\S+)\\R(.*?)^ *// end$");
+  private static final String REGION_START = "// snippet: ";
+  private static final String REGION_END = "// end";
   private static final Pattern SNIPPET =
       Pattern.compile("(?ms)^<!-- snippet: (\\S+) -->\\R```java\\R(.*?)^```$");
   private static final Pattern MARKER = Pattern.compile("(?m)^.*<!-- snippet: .*$");
@@ -129,14 +132,28 @@ class ReadmeTest {
     for (Path sources : SOURCES) {
       try (Stream<Path> files = Files.walk(sources)) {
         for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-          find(REGION, Files.readString(file)).forEach((name, code) -> {
-            String before = regions.put(name, code.stripTrailing().stripIndent() + "\n");
-            assertThat(before).as("a second region " + name).isNull();
-          });
+          addRegions(file, regions);
         }
       }
     }
+    regions.replaceAll((name, code) -> code.stripTrailing().stripIndent() + "\n");
     return regions;
+  }
+
+  private static void addRegions(Path file, Map<String, String> regions) throws IOException {
+    Deque<String> open = new ArrayDeque<>();
+    for (String line : Files.readAllLines(file)) {
+      String text = line.strip();
+      if (text.startsWith(REGION_START)) {
+        open.push(text.substring(REGION_START.length()));
+        assertThat(regions.put(open.peek(), "")).as("a second region %s", open.peek()).isNull();
+      } else if (text.equals(REGION_END)) {
+        open.poll();
+      } else {
+        open.forEach(name -> regions.merge(name, line + "\n", String::concat));
+      }
+    }
+    assertThat(open).as("regions without an end in %s", file).isEmpty();
   }
 
   private static Map<String, String> find(Pattern pattern, String text) {

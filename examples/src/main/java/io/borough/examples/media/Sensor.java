@@ -5,6 +5,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 
+// snippet: sensor
 /** A plain verticle that knows only the event bus. It notes a line twice a second, and prints what was stored. */
 public final class Sensor extends VerticleBase {
   private static final long PAUSE_MS = 500;
@@ -32,3 +33,4 @@ public final class Sensor extends VerticleBase {
         .mapEmpty();
   }
 }
+// end

@@ -4,10 +4,15 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.BoroughVerticle;
+import io.borough.Channel;
 import io.borough.Exchange;
 import io.borough.ScanOptions;
+import io.borough.codec.Codec;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.stream.StreamTransport;
+import io.borough.options.BoroughOptions;
+import io.borough.options.BusOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
@@ -23,6 +28,7 @@ import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketFrame;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
 import io.vertx.ext.web.Router;
 import io.vertx.junit5.VertxExtension;
 import java.nio.file.Path;
@@ -36,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Exchanges with the guide's handler on real nodes, from Java and from a WebSocket. */
+/** The handler of the README and the guide on real nodes: from Java, from a WebSocket and from the event bus. */
 @NodeTest
 @ExtendWith(VertxExtension.class)
 class LogbookExchangeTest {
@@ -83,6 +89,11 @@ class LogbookExchangeTest {
     return cluster.nodes().stream().filter(node -> node.nodeId().equals(id)).findFirst().orElseThrow();
   }
 
+  private static List<Line> stored(Borough borough, String partition) {
+    return await(borough.partition(partition).list(new ScanOptions())).stream()
+        .map(entry -> Codec.of(Line.class).decode(entry.value())).toList();
+  }
+
   private static HttpServer serve(Vertx vertx, Borough borough) {
     Router router = Router.router(vertx);
     router.get("/logs/:camera/socket").handler(BoroughWeb.exchangeHandler(borough, "log/:camera"));
@@ -94,13 +105,43 @@ class LogbookExchangeTest {
     try (LocalCluster cluster = new LocalCluster(folder).onDefaultTransport().withShards(1)) {
       deploy(cluster.start(3));
       Borough leader = leader(cluster);
-      Borough caller = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
-      Exchange<Line, Ack> log = caller.exchange(PARTITION, Line.class, Ack.class);
-      Future<List<Long>> acks = log.collect(Collectors.mapping(Ack::number, Collectors.toList()));
-      await(upTo(100).stream().map(number -> log.write(line(number))).toList().get(0));
+      Borough borough = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+      Channel<Line> source = Channel.create();
+      ReadStream<Line> lines = source.reader();
+      List<Long> acknowledged = new CopyOnWriteArrayList<>();
+      // snippet: logbook-stream
+      Exchange<Line, Ack> log = borough.exchange("log/door", Line.class, Ack.class);
+      log.handler(ack -> acknowledged.add(ack.number()));
+      Future<Void> done = log.writeAll(lines); // any ReadStream<Line>, which is paused while the handler is behind
+      // end
+      upTo(100).forEach(number -> source.write(line(number)));
+      Awaitility.await().atMost(Futures.PATIENCE).until(() -> !acknowledged.isEmpty());
       await(leader.stop());
-      await(log.end(line(101)));
-      assertThat(await(acks)).isEqualTo(upTo(101));
+      source.end(line(101));
+      await(done);
+
+      Awaitility.await().atMost(Futures.PATIENCE).until(() -> acknowledged.size() >= 101);
+      assertThat(acknowledged).isEqualTo(upTo(101));
+      assertThat(stored(borough, PARTITION)).isEqualTo(upTo(101).stream().map(LogbookExchangeTest::line).toList());
+    }
+  }
+
+  @Test
+  void aPlainVerticleWritesToTheLogAtAnExposedAddress() {
+    BoroughOptions options = new BoroughOptions().setDataDir(folder.toString()).setShards(1)
+        .setRequestTimeoutMs(Futures.PATIENCE.toMillis());
+    Vertx vertx = Vertx.vertx();
+    try {
+      // snippet: logbook-deploy
+      Future<String> deployed = vertx.deployVerticle(new BoroughVerticle(options))
+          .compose(node -> vertx.deployVerticle(Logbook::new, new DeploymentOptions().setInstances(4)))
+          .compose(handlers -> Borough.shared(vertx).expose("logs", "log/*", new BusOptions().setIdempotent(true)))
+          .compose(exposed -> vertx.deployVerticle(new Sensor()));
+      // end
+      await(vertx.undeploy(await(deployed)));
+      assertThat(stored(Borough.shared(vertx), "log/sensor")).map(Line::text).startsWith("on").endsWith("off");
+    } finally {
+      await(vertx.close());
     }
   }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first code of the README and of the guide to handlers. */
+/** The first code of the guide to handlers. */
 @NodeTest
 @SmokeTest
 @ExtendWith(VertxExtension.class)
