@@ -149,7 +149,8 @@ final class Backlog {
       left.add("shard " + leader.shard().shard() + " does not know its part of the ring");
     }
     Map<String, TaskLoad> loads =
-        waiter.result("asking " + leader.node() + " for its tasks", leader.node().controlled().raft().features().taskLoads());
+        waiter.result("asking " + leader.node() + " for its tasks",
+            leader.node().controlled().raft().features().taskLoads());
     for (String queue : leader.shard().store().taskTotals().keySet()) {
       TaskLoad load = loads.getOrDefault(queue, TaskLoad.NONE);
       if (!awaitsRetries && isRestrained(new Restrained(leader.node(), queue), load)) {

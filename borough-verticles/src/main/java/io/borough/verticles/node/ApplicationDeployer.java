@@ -59,7 +59,8 @@ public final class ApplicationDeployer {
   }
 
   /** Deploys handlers for their own pattern or, without one, for the partitions that match no pattern. */
-  public Future<String> deployHandlers(Supplier<? extends RequestVerticle> handler, DeploymentOptions deploymentOptions) {
+  public Future<String> deployHandlers(Supplier<? extends RequestVerticle> handler,
+      DeploymentOptions deploymentOptions) {
     if (handler == null || deploymentOptions == null) {
       return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
     }

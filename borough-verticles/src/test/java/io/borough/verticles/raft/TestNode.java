@@ -225,9 +225,9 @@ public final class TestNode implements PeerDirectory {
             snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, messenger.ticker(), clock, handshakes,
             refusals),
         messenger, wrapped(), this, routes, new ShardFeatures.Setup(new IdleCourier(),
-        new TaskFunctions(name -> null, name -> false,
-            (task, leads) -> TaskAttempt.of(Future.failedFuture("no tasks run here")), () -> false,
-            List::of, () -> Future.succeededFuture(TaskSettings.NONE), () -> null)));
+            new TaskFunctions(name -> null, name -> false,
+                (task, leads) -> TaskAttempt.of(Future.failedFuture("no tasks run here")), () -> false,
+                List::of, () -> Future.succeededFuture(TaskSettings.NONE), () -> null)));
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));

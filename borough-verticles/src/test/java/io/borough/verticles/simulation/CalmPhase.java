@@ -138,7 +138,8 @@ public final class CalmPhase {
       require.accept(NodeTurns.metricsOf(node.borough()).oldest(0, 1).isEmpty(), () -> node + " has an open turn");
       node.shards().registerMetrics((name, description, value) -> require.accept(
           !WORK_GAUGES.contains(name) || value.getAsLong() == 0, () -> node + " has a value for " + name));
-      require.accept(node.shards().features().lateWork().equals(LateWork.NONE), () -> node + " has " + node.shards().features().lateWork());
+      require.accept(node.shards().features().lateWork().equals(LateWork.NONE),
+          () -> node + " has " + node.shards().features().lateWork());
       require.accept(ring.isUp(node.nodeId()), () -> node + " is not UP in the ring");
       ring.shards().forEach(row -> require.accept(
           row.replicas().contains(node.nodeId()) == (node.shards().replicas().of(row.groupId()) != null),

@@ -17,7 +17,7 @@ public interface ShardFeature extends MetricSource {
   /** Registers the handlers of the feature's messages. */
   default void addHandlers(MessageDispatcher table, Replicas replicas) {}
 
-  /** Does what is due for a replica, whether or not it leads. Called periodically: a log does not report all changes. */
+  /** Does what is due for a replica, leading or not. Called periodically: a log does not report all changes. */
   default void poll(Replica replica) {}
 
   /** Does what cannot wait for the next poll when a replica's role or state has changed. */

@@ -28,7 +28,8 @@ public final class ExpiryDriver {
   public static final int FIRST_LIMIT = 256;
   public static final int LAST_LIMIT = 2_048; // a few milliseconds of the shard's time
   public static final long LONGEST_PAUSE_MS = 100;
-  public static final long SHORTEST_PAUSE_MS = 3; // about as long as the removal takes: half of the shard's time is left
+  /** About as long as the removal takes: half of the shard's time is left. */
+  public static final long SHORTEST_PAUSE_MS = 3;
   public static final long MAX_SILENCE_MS = 60_000;
 
   /** How many entries are removed at once, and the pause after it. */

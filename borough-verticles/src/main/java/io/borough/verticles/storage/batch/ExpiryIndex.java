@@ -156,8 +156,8 @@ public final class ExpiryIndex {
    * @param recorded is told each entry that is removed; null for none
    * @return how many entries it removes
    */
-  public int remove(RocksDB db, RawWriteBatch changes, RangeClearer anchored, long upToMs, int limit, boolean mayBeStale,
-      FeedRecord.Builder recorded) throws RocksDBException {
+  public int remove(RocksDB db, RawWriteBatch changes, RangeClearer anchored, long upToMs, int limit,
+      boolean mayBeStale, FeedRecord.Builder recorded) throws RocksDBException {
     int removed = 0;
     byte[] last = from;
     try (RangeIterator range = RangeIterator.toEndOfSpace(db, from)) {

@@ -170,7 +170,8 @@ public final class ErasureTable {
   }
 
   /** Applies an entry of the kind {@link io.borough.verticles.entry.LogEntry.Erasure}. */
-  public void apply(RocksDB db, RawWriteBatch batch, ExpiryIndex.All indexes, ErasureStep step) throws RocksDBException {
+  public void apply(RocksDB db, RawWriteBatch batch, ExpiryIndex.All indexes, ErasureStep step)
+      throws RocksDBException {
     if (step.completed().isEmpty()) {
       sweep(db, batch, indexes);
     }

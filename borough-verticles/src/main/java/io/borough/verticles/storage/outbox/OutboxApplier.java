@@ -57,8 +57,8 @@ public final class OutboxApplier {
    *
    * @param timersMs the time by which timers run
    */
-  public OutboxApplier(RocksDB db, RawWriteBatch batch, OutboxRecords records, ExpiryIndex delayedIndex, FloorApplier floors,
-      long timersMs) throws RocksDBException {
+  public OutboxApplier(RocksDB db, RawWriteBatch batch, OutboxRecords records, ExpiryIndex delayedIndex,
+      FloorApplier floors, long timersMs) throws RocksDBException {
     this.formerTotals = records.get(db, OutboxLayout.TOTALS_KEY);
     OutboxTotals before = OutboxLayout.totalsOf(formerTotals);
     this.records = records;
