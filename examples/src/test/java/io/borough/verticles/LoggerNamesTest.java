@@ -27,13 +27,17 @@ class LoggerNamesTest {
       try (Stream<Path> files = Files.walk(Path.of("..", module))) {
         for (Path file : files.filter(LoggerNamesTest::isSource).toList()) {
           String source = Files.readString(file);
-          String prefix = PACKAGE.matcher(source).results().findFirst().orElseThrow().group(1) + ".";
           LOGGER.matcher(source).results()
-              .forEach(found -> names.add(found.group(1) != null ? found.group(1) : prefix + found.group(2)));
+              .forEach(found -> names.add(found.group(1) != null ? found.group(1) : fullName(found.group(2), source)));
         }
       }
     }
     assertThat(names).containsAll(Files.readAllLines(Path.of("src/test/resources/released-loggers.txt")));
+  }
+
+  private static String fullName(String type, String source) {
+    return Pattern.compile("import (.+)\\." + type + ";").matcher(source).results().findFirst()
+        .or(() -> PACKAGE.matcher(source).results().findFirst()).orElseThrow().group(1) + "." + type;
   }
 
   private static boolean isSource(Path file) {
