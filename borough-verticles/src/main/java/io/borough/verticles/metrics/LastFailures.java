@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * <p>Thread: any. Bounds: {@link FailedCall#MAX_PER_METHOD}, {@link #MAX_KEPT} and {@link #MAX_CHARACTERS}.
  */
 public final class LastFailures {
-  static final int MAX_KEPT = 100;
+  static final int MAX_KEPT = 100; // of all methods together
   static final int MAX_CHARACTERS = 500;
 
   private final Ticker ticker;

@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
 /** Judges what in a status needs an operator. Pure. */
 public final class Attention {
   private static final long LOG_UPLOAD_MS = 60_000; // so that an election raises no alarm at a short interval
-  static final int MAX_CONCERNS = 100;
+  static final int MAX_CONCERNS = 100; // in one status
   /** 10 s: a third of the default deadline of a turn. */
   private static final long LONG_TURN_MS = 10_000;
   /** More entries than a healthy replica lacks under load. */

@@ -295,7 +295,7 @@ public sealed interface StatusMessages extends RecordMessage {
 
   /** A number of timers, tasks, queues, letters or runs, and some of their partitions, as far as these are known. */
   record Affected(long count, List<String> partitions) {
-    /** The most partitions that are named. */
+    /** The most partitions that are named. A node names as many open turns, and addresses with lost sends. */
     public static final int MAX_NAMED = 8;
 
     /** Stands for nothing. */

@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 
 /**
  * Makes large requests wait until they fit a {@link CongestionWindow}, so that small requests and the nodes' heartbeats
- * do not wait behind them. A request that has waited for half of its time fails with {@code OVERLOADED}.
+ * do not wait behind them. A request that has waited for half of its time fails with {@code OVERLOADED}. Under
+ * overload, or if some leaders are far away, large requests may run one at a time.
  *
  * <p>The writes of one partition can fill the window while they wait for a turn. So while the large requests are those
  * of a few partitions, one request of another partition passes them.
