@@ -297,6 +297,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
       giveUp(ErrorCode.STREAM_BROKEN.failure("the stream ended after " + nextSeq + " of " + frames + " frames"));
     } else {
       endSeen = true;
+      growth.close();
       progress();
       deliver();
     }
@@ -398,7 +399,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     assert window.held() == 0
         || broken("a stream ends before frames for " + window.held() + " were delivered");
     if (failure != null) {
-      streams.letGo(this);
+      letGo();
       if (cutOff) {
         emitFailure(failure);
       } else if (hasBegun() || hasExceptionHandler()) {
@@ -409,6 +410,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
       if (over()) {
         streams.sendMessage(peer, new StreamCredit(streamId, SendCredit.ALL_TAKEN));
       }
+      letGo();
       if (hasher != null) {
         hasher.end();
       }
@@ -429,7 +431,13 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     }
     unread.clear();
     assert checkUnread();
+    letGo();
+  }
+
+  /** The close hook stays as long as frames do, because an undeployed verticle's context may run no further task. */
+  private void letGo() {
     streams.letGo(this);
+    Contexts.removeCloseHook(context, this);
   }
 
   private void go(Runnable task) {
@@ -461,7 +469,6 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
 
   private void reportEnd() {
     growth.close();
-    Contexts.removeCloseHook(context, this);
     ended.complete();
   }
 }

@@ -494,6 +494,25 @@ abstract class StreamTransportContract {
     assertNothingIsOpen();
   }
 
+  /** The verticle's pool ends with it, so no later task could drop the frames. */
+  @Test
+  void theUnreadFramesOfABrokenStreamAreDroppedWithTheirVerticle() {
+    OutboundStream stream = send(source(Long.MAX_VALUE, 1_000));
+    AtomicReference<InboundStream> unread = new AtomicReference<>();
+    AtomicReference<Context> worker = new AtomicReference<>();
+    String id = await(reader().vertx().deployVerticle(new Verticle(() -> {
+      worker.set(Vertx.currentContext());
+      unread.set(reader().transport().receive(writer().busId(), stream.streamId()));
+    }), new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER).setWorkerPoolName("unread")));
+    await().until(() -> reader().transport().stats().unreadBytes() > 0);
+    stream.withdraw();
+    await(unread.get().ended());
+    assertThat(on(worker.get(), () -> reader().transport().stats().unreadBytes())).isPositive();
+
+    await(reader().vertx().undeploy(id));
+    await().untilAsserted(() -> assertThat(reader().transport().stats().unreadBytes()).isZero());
+  }
+
   /** A stream whose writer has given up before it was received must not keep its reader waiting. */
   @Test
   void aStreamThatIsNotThereIsReset() {
