@@ -49,7 +49,7 @@ public final class ByteBudget {
    * @param share the part of the budget that the account may take, from {@link MemoryPlan}: more than 0, at most 1
    */
   public Account account(double share) {
-    return new Account((long) (share * maxBytes));
+    return new Account(Math.round(share * maxBytes));
   }
 
   /** Returns the bytes that are reserved now, by all accounts. */

@@ -34,6 +34,14 @@ class ByteBudgetTest {
     assertThat(budget.reserved()).isZero();
   }
 
+  @Test
+  void aShareThatIsAQuotientOfBytesGivesThoseBytes() {
+    for (long mib = 32; mib <= 4_096; mib++) {
+      ByteBudget sized = new ByteBudget(mib << 20);
+      assertThat(sized.account(1.0 * (2 << 20) / sized.maxBytes()).maxBytes()).as("of %d MiB", mib).isEqualTo(2 << 20);
+    }
+  }
+
   /** Otherwise a value that is larger than a share could never be read or written on a small node. */
   @Test
   void anEmptyAccountTakesWhatIsLargerThanItsShare() {
