@@ -5,6 +5,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.HttpContentCompressor;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -76,6 +78,14 @@ public final class NettyChannels {
         Contexts.emit(context, bytes, handler);
       }
     });
+  }
+
+  /** Sets how many buffers of at most 64 KiB a socket reads before its event loop turns to other work. */
+  public static void limitReadsInARow(NetSocket socket, int buffers) {
+    RecvByteBufAllocator reads = handlerContext(socket).channel().config().getRecvByteBufAllocator();
+    if (reads instanceof MaxMessagesRecvByteBufAllocator limited) { // a channel that has read ignores a new allocator
+      limited.maxMessagesPerRead(buffers);
+    }
   }
 
   /** Returns the position of Vert.x's handler in the pipeline of a server's connection. */

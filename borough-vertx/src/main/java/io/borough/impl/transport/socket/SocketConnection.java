@@ -4,6 +4,7 @@ import io.borough.impl.async.ForcedClose;
 import io.borough.impl.async.NettyChannels;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.transport.frame.Frame;
+import io.borough.impl.transport.frame.Lane;
 import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
@@ -36,6 +37,8 @@ final class SocketConnection {
 
   private static final int MAX_HELLO_BYTES = 4_096;
   private static final int MAX_WAITING_BYTES = 256 * 1_024; // of packets without a frame, which no budget counts
+  /** One frame of a bulk stream. The requests of the other lanes wait for these reads, of which Netty would make 16. */
+  private static final int STREAM_READS_IN_A_ROW = 4;
 
   private final NetSocket socket;
   private final PacketReader reader;
@@ -121,6 +124,9 @@ final class SocketConnection {
   void identified(SocketPeer other) {
     peer = other;
     reader.setMaxBytes(Frame.MAX_BYTES + 1);
+    if (lane == Lane.STREAMS.ordinal()) {
+      NettyChannels.limitReadsInARow(socket, STREAM_READS_IN_A_ROW);
+    }
   }
 
   Future<Void> frame(Frame frame) {
