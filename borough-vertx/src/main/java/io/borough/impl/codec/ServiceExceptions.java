@@ -8,16 +8,21 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Method;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 
 /**
- * Carries the {@code ServiceException} of vertx-service-proxy from a service to an exposed address, as a refusal.
- * Borough does not depend on that library, and so finds its classes by their names.
+ * Carries the {@code ServiceException} of vertx-service-proxy from a {@code @ProxyGen} service to an exposed address,
+ * as a refusal. Borough does not depend on that library, and so finds its classes by their names.
  *
  * <p>Thread: any.
  */
 public final class ServiceExceptions {
   private static final String CLASS = "io.vertx.serviceproxy.ServiceException";
   private static final String REASON = "BOROUGH_SERVICE_EXCEPTION";
+  private static final Set<Throwable> ANSWERS =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   private ServiceExceptions() {}
 
@@ -45,9 +50,19 @@ public final class ServiceExceptions {
     }
   }
 
-  /** Returns the refusal that carries a {@code ServiceException}; null for another failure, or too large a one. */
+  /**
+   * Notes a failure of a {@code @ProxyGen} service, which may be null. Only such a service answers by a
+   * {@code ServiceException}: any other may merely have got one from a proxy that it has called.
+   */
+  public static void noteAnswer(Throwable failure) {
+    if (includes(failure)) {
+      ANSWERS.add(failure);
+    }
+  }
+
+  /** Returns the refusal that carries a noted answer; null for another failure, or too large a one. */
   public static HandlerException toRefusal(Throwable failure) {
-    if (!includes(failure)) {
+    if (!ANSWERS.contains(failure)) {
       return null;
     }
     int code = ((ReplyException) failure).failureCode();

@@ -108,17 +108,21 @@ final class BusArguments {
   }
 
   /**
-   * Returns whether an object, read as the only argument, loses a field that holds that argument: one with the
-   * parameter's name or, when no field is read at all, any object.
+   * Returns whether an object, read as the only argument, loses a field that holds that argument. Such a field has the
+   * parameter's name, or an object with a field of the parameter's class. If other fields are read, it must have both.
    */
   private static boolean dropsArgument(Overload single, JsonText json) {
     JsonObject all = (JsonObject) json.tree();
     String name = single.names().get(0);
-    if (all.getValue(name) instanceof JsonObject && drops(single, json, Set.of(name))) {
+    if (hasAFieldOf(single, all.getValue(name)) && drops(single, json, Set.of(name))) {
       return true;
     }
-    return (all.containsKey(name) || all.stream().anyMatch(field -> field.getValue() instanceof JsonObject))
+    return (all.containsKey(name) || all.stream().anyMatch(field -> hasAFieldOf(single, field.getValue())))
         && drops(single, json, all.fieldNames());
+  }
+
+  private static boolean hasAFieldOf(Overload single, Object value) {
+    return value instanceof JsonObject object && !Collections.disjoint(object.fieldNames(), declaredFields(single));
   }
 
   /** Returns whether the argument's class has none of some fields, and the argument is the same without them. */

@@ -58,6 +58,11 @@ final class GeneratedHandlers {
     }
   }
 
+  /** Returns whether an interface or one of its parents has a handler. */
+  static boolean existFor(Class<?> service) {
+    return !HANDLERS.get(service).isEmpty();
+  }
+
   /** Returns the handler of an interface or of a parent that has a method, or null. */
   static Generated of(Class<?> service, Method method) {
     return HANDLERS.get(service).stream().filter(each -> Arrays.stream(each.type.getMethods()).anyMatch(own ->

@@ -9,6 +9,7 @@ import io.borough.codec.JsonValues;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.codec.BusTypes;
+import io.borough.impl.codec.ServiceExceptions;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonArray;
@@ -40,6 +41,13 @@ public final class ServiceInvoker {
       return call(served, service, request, read, stored,
           (operation, value) -> ServiceReplies.write(served, operation, value));
     }
+    Future<Payload> reply = callFromBus(served, service, request, read, stored);
+    return GeneratedHandlers.existFor(served.type()) ? reply.andThen(done -> ServiceExceptions.noteAnswer(done.cause()))
+        : reply;
+  }
+
+  private static Future<Payload> callFromBus(ServiceInterface served, Object service, Payload request, boolean read,
+      boolean stored) {
     try {
       GeneratedCall generated = !read && asks(request, BusTypes.PROXY) ? generatedCall(served, request) : null;
       if (generated != null) {

@@ -48,6 +48,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.auth.User;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.handler.SimpleAuthenticationHandler;
+import io.vertx.serviceproxy.ServiceException;
 import java.io.InputStream;
 import java.math.BigDecimal;
 import java.net.HttpURLConnection;
@@ -104,6 +105,8 @@ class ExposedAddressTest {
 
     Future<Void> keep(Object value);
 
+    Future<Void> relay();
+
     @Internal
     void wipe();
   }
@@ -142,6 +145,11 @@ class ExposedAddressTest {
     @Override
     public Future<Void> keep(Object value) {
       return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> relay() {
+      return ServiceException.fail(-1, "another service is down");
     }
 
     @Override
@@ -315,6 +323,20 @@ class ExposedAddressTest {
     }
     JsonObject later = JsonObject.of("reading", 2, "unit", JsonObject.of("name", "kWh"));
     assertThat(ask("forms", later, action("twice"))).isEqualTo(JsonObject.of("reading", 4));
+  }
+
+  @Test
+  void anUnknownFieldWithAnotherKindOfObjectIsIgnored() {
+    JsonObject other = JsonObject.of("id", 1);
+    assertThat(Json.encode(ask("forms", JsonObject.of("x", 1, "y", 2, "point", other), action("flip"))))
+        .isEqualTo(Json.encode(new Point(2, 1)));
+    assertThat(Json.encode(ask("forms", JsonObject.of("client", "web", "trace", other), action("flip"))))
+        .isEqualTo(Json.encode(new Point(0, 0)));
+  }
+
+  @Test
+  void aServiceExceptionSetsNoCodeInAServiceWithoutAGeneratedProxy() {
+    assertFails("forms", null, action("relay"), 500, "\"code\":\"TURN_FAILED\"", "another service is down");
   }
 
   @Test
