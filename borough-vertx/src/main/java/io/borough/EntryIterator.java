@@ -18,7 +18,7 @@ public interface EntryIterator {
    * <p>Completes on the caller's context. Fails with {@link io.borough.error.RejectedException} {@code ITERATOR_BUSY}
    * while an earlier call is open, and then the iterator is as it was. Fails with {@link
    * io.borough.error.UnavailableException} {@code SCAN_EXPIRED} when the iterator was closed, was idle for longer than
-   * {@code scanIdleMs} (ten minutes), or when the shard's leader changed. Other failures are those of an {@link
+   * {@code scanIdleMs} (ten minutes), or when its snapshot's node is lost. Other failures are those of an {@link
    * EntryStream}. Every failure but {@code ITERATOR_BUSY} closes the iterator.
    *
    * @return the entry; null at the end, also at every further call

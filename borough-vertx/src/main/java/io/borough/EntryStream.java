@@ -19,7 +19,7 @@ import java.util.function.Function;
  * <ul>
  *   <li>the end handler is called: every entry of the snapshot was given, or {@code limit} of them;
  *   <li>the exception handler is called: with {@link io.borough.error.UnavailableException}, {@code SCAN_EXPIRED} when
- *       the stream was paused for longer than {@code scanIdleMs} (ten minutes) or the shard's leader changed,
+ *       the stream was paused for longer than {@code scanIdleMs} (ten minutes) or its snapshot's node is lost,
  *       {@code NO_QUORUM}, {@code NODE_UNREACHABLE}, {@code OVERLOADED} (too many open scans) or {@code READ_TIMEOUT}
  *       when no page came in time; or with {@link io.borough.error.RejectedException} for bounds that are too long. The
  *       entries given before are a correct part of the snapshot. A new scan from the last key on sees a newer snapshot;
