@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
-  private static final List<String> INTENDED = List.of("ConfiguredBoroughVerticle", "Exchange", "Exchange$Position");
+  private static final List<String> INTENDED = List.of();
 
   /** The new members of hidden types that cannot be elsewhere. The next record empties this list. */
   private static final List<String> INTENDED_MEMBERS = List.of();

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @NodeTest
 class ReleasedBehaviourTest {
   /** Programs that mostly wait. They begin first and run beside the others, and their results are compared last. */
-  private static final Set<String> WAITING = Set.of("slow-stop");
+  private static final Set<String> WAITING = Set.of("slow-stop", "exchanges-and-channels");
   private static final Map<Release, FutureTask<Facts>> BEGUN = new HashMap<>();
 
   @BeforeAll

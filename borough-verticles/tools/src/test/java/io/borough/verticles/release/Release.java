@@ -3,6 +3,7 @@ package io.borough.verticles.release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +24,14 @@ record Release(Path folder) {
   /** Returns every release that has a record, given the folder of the module {@code borough-tools}. */
   static List<Release> allOf(Path module) throws IOException {
     try (Stream<Path> folders = Files.list(module.resolve(ALL))) {
-      return folders.filter(Files::isDirectory).map(Release::new).sorted(Comparator.comparingInt(Release::level))
-          .toList();
+      return folders.filter(Files::isDirectory).map(Release::new)
+          .sorted(Comparator.comparing(Release::numbers, Arrays::compare)).toList();
     }
   }
 
-  private int level() {
-    return Integer.parseInt(toString().substring("level-".length()));
+  /** Returns the feature level, and after it the number of a further release with that level: {@code level-13.1}. */
+  private int[] numbers() {
+    return Stream.of(toString().substring("level-".length()).split("\\.")).mapToInt(Integer::parseInt).toArray();
   }
 
   Path file(String name) {

@@ -31,7 +31,7 @@ class ReleasedApiTest {
   @Test
   void noReleaseHasLostItsRecord() throws IOException {
     assertThat(Release.all()).map(Release::toString)
-        .containsSubsequence("level-0", "level-8", "level-10", "level-11", "level-12", "level-13");
+        .containsSubsequence("level-0", "level-8", "level-10", "level-11", "level-12", "level-13", "level-13.1");
   }
 
   @ParameterizedTest
