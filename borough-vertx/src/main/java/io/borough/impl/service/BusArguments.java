@@ -122,7 +122,7 @@ final class BusArguments {
   }
 
   private static boolean hasAFieldOf(Overload single, Object value) {
-    return value instanceof JsonObject object && !Collections.disjoint(object.fieldNames(), declaredFields(single));
+    return value instanceof JsonObject object && !drops(single, JsonText.of(object.toBuffer()), object.fieldNames());
   }
 
   /** Returns whether the argument's class has none of some fields, and the argument is the same without them. */

@@ -3,6 +3,7 @@ package io.borough.impl.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.borough.Payload;
 import io.borough.impl.codec.BusTypes;
 import io.borough.testing.UnitTest;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.Test;
 class BusArgumentsTest {
   record Order(String item) {}
 
+  record Renamed(@JsonProperty("unit_price") int unitPrice) {}
+
   @Test
   void namedArgumentsAreRefusedAndNotGuessed() throws Exception {
     Method one = Consumer.class.getMethod("accept", Object.class);
@@ -31,6 +34,14 @@ class BusArgumentsTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> read(JsonObject.of("to", "a", "from", "b"), two, String.class, String.class))
         .withMessageContaining("-parameters");
+  }
+
+  @Test
+  void aWrappedArgumentWithRenamedFieldsIsNotReadAsAnEmptyOne() throws Exception {
+    Method one = Consumer.class.getMethod("accept", Object.class);
+    JsonObject wrapped = JsonObject.of("order", JsonObject.of("unit_price", 5), "notify", true);
+
+    assertThatIllegalArgumentException().isThrownBy(() -> read(wrapped, one, Renamed.class));
   }
 
   private static Object read(JsonObject body, Method method, Type... types) {
