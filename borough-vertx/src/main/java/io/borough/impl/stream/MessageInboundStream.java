@@ -434,8 +434,11 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     letGo();
   }
 
-  /** The close hook stays as long as frames do, because an undeployed verticle's context may run no further task. */
-  private void letGo() {
+  /**
+   * Removes the stream from its node and its verticle. The close hook stays as long as the node counts unread frames,
+   * because an undeployed verticle's context may run no further task. Thread: any.
+   */
+  void letGo() {
     streams.letGo(this);
     Contexts.removeCloseHook(context, this);
   }

@@ -217,6 +217,9 @@ public final class MessageStreams implements StreamTransport {
   /** Keeps a stream that has ended by a failure for as long as it has unread bytes, unless nobody reads them. */
   void keep(MessageInboundStream stream) {
     broken.add(stream);
+    if (closed.get()) {
+      stream.letGo();
+    }
   }
 
   /** Ends what {@link #keep} began; to be called once nothing is unread. */
@@ -414,6 +417,7 @@ public final class MessageStreams implements StreamTransport {
       vertx.cancelTimer(unreadTimer);
       sending.values().forEach(stream -> stream.giveUp(stopped()));
       receiving.values().forEach(stream -> stream.giveUp(stopped()));
+      broken.forEach(MessageInboundStream::letGo); // no budget counts their frames any more
     }
     return CallerContext.succeeded(vertx, null);
   }

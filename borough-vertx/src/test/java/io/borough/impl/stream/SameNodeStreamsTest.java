@@ -2,6 +2,7 @@ package io.borough.impl.stream;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.flow.PullStream;
@@ -11,11 +12,14 @@ import io.borough.impl.wire.NettyBuffers;
 import io.borough.testing.ListStream;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
+import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.junit5.VertxExtension;
 import java.util.ArrayDeque;
@@ -65,6 +69,28 @@ class SameNodeStreamsTest extends StreamTransportContract {
 
     assertThat(frames).map(frame -> NettyBuffers.view(frame).array() == array)
         .containsExactly(true, true, true, true, true, true, true, true, false);
+  }
+
+  /** A close hook would keep the stream, and so the stopped node, in memory for as long as the verticle lives. */
+  @Test
+  void aVerticleKeepsNoHookOfAStoppedNodesUnreadStreams() {
+    Promise<Context> deployed = Promise.promise();
+    await(node.vertx().deployVerticle(new Verticle(() -> deployed.complete(Vertx.currentContext()))));
+    ContextInternal context = (ContextInternal) await(deployed.future());
+    OutboundStream withdrawn = send(source(Long.MAX_VALUE, 1_000));
+    InboundStream broken = receive(withdrawn.streamId(), context);
+    await().until(() -> streams.unreadBytes() > 0);
+    withdrawn.withdraw();
+    await(broken.ended());
+    long ofBroken = on(context, streams::unreadBytes);
+    InboundStream open = receive(send(source(Long.MAX_VALUE, 1_000)).streamId(), context);
+    await().until(() -> streams.unreadBytes() > ofBroken);
+
+    await(streams.close());
+
+    for (InboundStream stream : List.of(broken, open)) {
+      assertThat(on(context, () -> context.closeFuture().remove((Closeable) stream))).isFalse();
+    }
   }
 
   /** A stream is abandoned only in a later task than that of its reader, so a failure may come between the two. */
