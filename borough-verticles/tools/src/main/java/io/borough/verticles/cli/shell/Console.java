@@ -29,6 +29,14 @@ public record Console(InputStream in, OutputStream out, PrintStream err, Map<Str
   /** The environment variable with the token that commands send. */
   public static final String TOKEN_VARIABLE = "BOROUGH_TOKEN";
 
+  /**
+   * Makes a console whose stdout and stderr are both terminals, or neither. Every release has this constructor, so the
+   * nodes of the upgrade's tests call it.
+   */
+  public Console(InputStream in, OutputStream out, PrintStream err, Map<String, String> environment, boolean terminal) {
+    this(in, out, err, environment, terminal, terminal);
+  }
+
   /** Returns a stream to stdout, escaped for a terminal and unchanged otherwise. Closing it leaves stdout open. */
   public OutputStream output() {
     return terminal ? new TerminalOutput(out) : new BufferedOutputStream(out) {

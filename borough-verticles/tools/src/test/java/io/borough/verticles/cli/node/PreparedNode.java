@@ -12,7 +12,10 @@ import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Is {@code borough node} for a test's main class, which registers tasks before the node starts. */
+/**
+ * Is {@code borough node} for a test's main class, which registers tasks before the node starts. It also runs on the
+ * jars of earlier releases, so it may call only what they have too.
+ */
 public final class PreparedNode {
   private PreparedNode() {}
 
@@ -22,7 +25,7 @@ public final class PreparedNode {
    * @param arguments "node" and its flags
    */
   public static void run(Consumer<Borough> prepare, String... arguments) {
-    Console console = new Console(System.in, System.out, System.err, System.getenv(), false, false);
+    Console console = new Console(System.in, System.out, System.err, System.getenv(), false);
     System.setOut(System.err);
     NodeCommand command = new NodeCommand(console, options -> {
       Borough node = Borough.create(options);
@@ -35,7 +38,7 @@ public final class PreparedNode {
 
   /** Runs a node that is given an application's deployments at its start; otherwise as {@link #run}. */
   public static void runDeploying(Function<Borough, Future<?>> deployments, String... arguments) {
-    Console console = new Console(System.in, System.out, System.err, System.getenv(), false, false);
+    Console console = new Console(System.in, System.out, System.err, System.getenv(), false);
     System.setOut(System.err);
     NodeFlags flags = new NodeFlags();
     Callable<Integer> command = () -> new NodeProcess(Borough.create(flags.toOptions(console)),
