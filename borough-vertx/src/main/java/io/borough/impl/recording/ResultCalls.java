@@ -72,12 +72,13 @@ public final class ResultCalls {
     if (returnsFuture(recorded.called())) {
       if (returned != recorded.returned()) {
         throw RecordedCall.refused("the function must return the future of " + recorded.name() + " as it is"
+            + (unwrapped(call) == call ? "" : ". A method that returns a future takes call, ask or callTask")
             + CallRecorder.ADVICE);
       }
     } else if (returned == null || !returned.succeeded() || !Objects.equals(returned.result(), recorded.returned())
         || returned == VOID && recorded.method().result() != Void.class) {
       throw RecordedCall.refused("the function must return the result of " + recorded.name() + " as it is"
-          + (returned == VOID ? ". Only a void method takes runBlockingTask or ServiceCall.plainVoid" : "")
+          + (returned == VOID ? ". A method with a result takes callPlain, askPlain or callBlockingTask" : "")
           + CallRecorder.ADVICE);
     }
     return recorded;

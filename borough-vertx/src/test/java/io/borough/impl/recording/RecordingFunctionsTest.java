@@ -509,6 +509,13 @@ class RecordingFunctionsTest {
   }
 
   @Test
+  void theRefusalOfAWrongKindOfCallNamesTheRightOnes() {
+    assertThatThrownBy(() -> step(Bank::find)).hasMessageContaining("takes call, ask or callTask");
+    assertThatThrownBy(() -> ServiceCall.of(Bank.class, ServiceCall.plainVoid(Bank::count)))
+        .hasMessageContaining("takes callPlain, askPlain or callBlockingTask");
+  }
+
+  @Test
   void aRefusalFitsTheMethodsResult() {
     assertThatThrownBy(() -> step(bank -> (int) bank.owed())).hasMessageContaining("as it is. The function only");
     assertThatThrownBy(() -> ServiceCall.of(Bank.class, ServiceCall.plainVoid(bank -> {
