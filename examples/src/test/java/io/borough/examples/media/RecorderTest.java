@@ -7,6 +7,7 @@ import io.borough.Borough;
 import io.borough.BoroughVerticle;
 import io.borough.Payload;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
@@ -40,8 +41,8 @@ class RecorderTest {
     Future<Payload> reply = vertx.deployVerticle(new BoroughVerticle(options))
         .compose(node -> vertx.deployVerticle(Recorder::new, new DeploymentOptions().setInstances(4)))
         .compose(handlers -> vertx.fileSystem().open(film, new OpenOptions().setWrite(false)))
-        .compose(file -> Borough.shared(vertx).request("media/door", Payload.of(null).stream("body", file))
-            .eventually(file::close));
+        .compose(file -> Borough.shared(vertx).request("media/door", Payload.of(null).stream("body", file),
+            new RequestOptions().setIdleTimeoutMs(30_000)).eventually(file::close));
     // end
     assertThat(await(reply).<JsonObject>body().getLong("bytes")).isEqualTo(300_000);
   }
