@@ -42,6 +42,9 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
   /** False: a burst of items overloads a node only for a moment, which an exchange should outlast. */
   public static final boolean DEFAULT_FAIL_REFUSED_EXCHANGES = false;
 
+  /** True: one upload at its full rate makes the small writes of its shard many times slower. */
+  public static final boolean DEFAULT_YIELDING_UPLOADS = true;
+
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Integer> WINDOW_BYTES =
       SCHEMA.int32("windowBytes", DEFAULT_WINDOW_BYTES, 4 * Checks.KIB, 64 * Checks.MIB);
@@ -65,6 +68,7 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
       SCHEMA.flag("refuseSpentSources", DEFAULT_REFUSE_SPENT_SOURCES);
   private static final Option<Boolean> FAIL_REFUSED_EXCHANGES =
       SCHEMA.flag("failRefusedExchanges", DEFAULT_FAIL_REFUSED_EXCHANGES);
+  private static final Option<Boolean> YIELDING_UPLOADS = SCHEMA.flag("yieldingUploads", DEFAULT_YIELDING_UPLOADS);
 
   /** Makes the default options. */
   public StreamOptions() {
@@ -308,5 +312,21 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
    */
   public StreamOptions setFailRefusedExchanges(boolean failRefusedExchanges) {
     return set(FAIL_REFUSED_EXCHANGES, failRefusedExchanges);
+  }
+
+  /** {@return whether the uploads of blobs and the imports yield to the small writes of their shard} */
+  public boolean isYieldingUploads() {
+    return get(YIELDING_UPLOADS);
+  }
+
+  /**
+   * Sets whether the uploads of blobs and the imports yield to the small writes of their shard. The option of the node
+   * that reads the source counts.
+   *
+   * @param yieldingUploads true, the default, keeps those writes quick; false gives each upload its full rate
+   * @return this
+   */
+  public StreamOptions setYieldingUploads(boolean yieldingUploads) {
+    return set(YIELDING_UPLOADS, yieldingUploads);
   }
 }

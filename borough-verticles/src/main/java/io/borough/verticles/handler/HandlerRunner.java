@@ -501,8 +501,7 @@ final class HandlerRunner {
       this.kept = kept;
       this.cluster = cluster;
       this.watch = open.message().repeat() == null ? null : cluster.watch(leader);
-      this.partition = watch == null ? cluster.localPartition(open.partition(), leader)
-          : cluster.localPartition(open.partition(), watch);
+      this.partition = cluster.partitionOfRequest(open.partition(), leader, watch, open::remainingMs);
       this.payload = payload;
       this.exchange = ExchangeHeader.read(payload.headers());
       this.served = exchange == null ? null : new ServedExchange(room, Vertx.currentContext(), open.streams());
@@ -540,7 +539,7 @@ final class HandlerRunner {
 
     @Override
     public Partition otherPartition(String name) {
-      return cluster.partition(name);
+      return cluster.partitionOfRequest(name, null, null, open::remainingMs);
     }
 
     @Override

@@ -70,9 +70,12 @@ final class OpenRequest implements InstanceStreams.Call {
   }
 
   /** Returns how long the caller may yet wait. With an idle timeout, its streams move the deadline. */
+  long remainingMs() {
+    return message().idleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : inbound.remainingMs();
+  }
+
   long remainingNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(
-        message().idleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : inbound.remainingMs());
+    return TimeUnit.MILLISECONDS.toNanos(remainingMs());
   }
 
   /** Sets what counts this request in its handler's scheduler, until the request ends. Thread: the handler's. */

@@ -11,6 +11,7 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.options.RequestOptions;
 import io.borough.testing.BufferSink;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
@@ -22,12 +23,14 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sizes of an upload's parts, which show in the revisions of its chunks. */
@@ -44,16 +47,19 @@ class SimulatedYieldingUploadsTest {
   @RegisterExtension
   private final Scenario scenario = new Scenario();
 
+  private SimulatedCluster cluster;
   private Borough client;
 
   @BeforeEach
   void start() {
-    SimulatedCluster cluster = scenario.cluster()
+    cluster = scenario.cluster()
         .options(options -> options.setShards(1).setMaxBatchBytes(2 * MIB))
         .onStart(node -> node.borough().deploy("films/*", () -> new RequestVerticle() {
           @Override
           protected Future<Payload> handle(Request request) {
-            return request.partition().putBlob(KEY, film()).map(stored -> Payload.of(null));
+            String other = request.payload().body();
+            return (other == null ? request.partition() : request.otherPartition(other)).putBlob(KEY, film())
+                .map(stored -> Payload.of(null));
           }
         }, new DeploymentOptions())).start(3);
     client = scenario.borough(cluster.addClient());
@@ -65,7 +71,8 @@ class SimulatedYieldingUploadsTest {
   }
 
   private Future<?> upload(String name, boolean byHandler) {
-    return byHandler ? client.request(name, Payload.of(null)) : client.partition(name).putBlob(KEY, film());
+    return byHandler ? client.request(name, Payload.of(null), new RequestOptions().setTimeoutMs(60_000))
+        : client.partition(name).putBlob(KEY, film());
   }
 
   /** Has eight callers put without a pause until some work has ended, and waits for that. */
@@ -101,6 +108,45 @@ class SimulatedYieldingUploadsTest {
     putDuring(upload("films/1", byHandler));
 
     assertYielded("films/1");
+  }
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "films/2")
+  void anUploadBesidePutsKeepsTheDeadlineOfItsRequest(String other) {
+    long aloneMs = millisOf(() -> scenario.await(upload("films/3", true)));
+    long yieldingMs = millisOf(() -> putDuring(upload("films/4", true)));
+    assertThat(yieldingMs).isGreaterThan(3 * aloneMs);
+
+    putDuring(client.request("films/1", Payload.of(other), new RequestOptions().setTimeoutMs(3 * aloneMs)));
+
+    assertThat(partsOf(other == null ? "films/1" : other)).contains((long) CHUNKS_OF_A_MIB);
+  }
+
+  /** Returns the simulated time that some work takes. */
+  private long millisOf(Runnable work) {
+    long beginNanos = scenario.nanos();
+    work.run();
+    return TimeUnit.NANOSECONDS.toMillis(scenario.nanos() - beginNanos);
+  }
+
+  @Test
+  void theUploadOfATurnHasLargePartsBesidePuts() {
+    cluster.nodes().forEach(node -> scenario.borough(node).turns("cinemas/*",
+        turn -> turn.otherPartition("films/1").putBlob(KEY, film()).map(stored -> Payload.of(null))));
+
+    putDuring(client.request("cinemas/1", Payload.of(null), new RequestOptions().setTimeoutMs(60_000)));
+
+    assertThat(partsOf("films/1")).containsOnly((long) CHUNKS_OF_A_MIB);
+  }
+
+  @Test
+  void withoutTheOptionAnUploadHasLargePartsBesidePuts() {
+    cluster.options(options -> options.getStream().setYieldingUploads(false));
+
+    putDuring(scenario.borough(cluster.addClient()).partition("films/1").putBlob(KEY, film()));
+
+    assertThat(partsOf("films/1")).containsOnly((long) CHUNKS_OF_A_MIB);
   }
 
   @Test

@@ -78,7 +78,7 @@ public final class ClientRuntime {
   /** Creates the calling side of a node that is given its time. */
   public ClientRuntime(BoroughOptions options, Ticker ticker, NodeClock clock) {
     this.options = options;
-    this.state = new ClientState(ticker, clock, options.getStream().isRefuseSpentSources());
+    this.state = new ClientState(ticker, clock, options.getStream());
     this.traffic = new HandlerTraffic(ticker, state::patternOf, () -> {
       ClientState.Parts now = state.partsOrNull();
       return now == null ? null : now.messenger().overloads();

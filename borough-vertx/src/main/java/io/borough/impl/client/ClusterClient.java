@@ -61,6 +61,7 @@ import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 
 /**
  * Makes partitions, and sends the calls that need none: requests, and the questions for partitions' names and the ring.
@@ -123,15 +124,16 @@ public final class ClusterClient {
     return new PartitionClient(callsOf(name).from(origin));
   }
 
-  /** Returns a partition whose writes are valid only while this node leads the shard in the term of {@code fence}. */
-  public Partition localPartition(String name, LeaderHint fence) {
-    return new PartitionClient(new PartitionCalls(state, limits, name, fence, defaultTimeoutMs));
-  }
-
-  /** Returns such a partition for the leadership of a watch, which learns of its failed calls. */
-  public Partition localPartition(String name, LeaderWatch watch) {
-    PartitionCalls calls = new PartitionCalls(state, limits, name, watch.leader(), defaultTimeoutMs);
-    return new PartitionClient(calls.watchedBy(watch));
+  /**
+   * Returns a partition for the handler of a request.
+   *
+   * @param fence the node's own leadership that writes must not outlive, or null
+   * @param watch learns of the failed calls; or null
+   * @param remainingMs returns how long the request's caller may yet wait
+   */
+  public Partition partitionOfRequest(String name, LeaderHint fence, LeaderWatch watch, LongSupplier remainingMs) {
+    PartitionCalls calls = new PartitionCalls(state, limits, name, fence, defaultTimeoutMs);
+    return new PartitionClient(calls.ofRequest(remainingMs, watch));
   }
 
   /** Returns a watch for a request that has begun in a leadership of this node. */

@@ -30,10 +30,6 @@ public final class LeaderWatch {
     this.leader = leader;
   }
 
-  public LeaderHint leader() {
-    return leader;
-  }
-
   /** Notes the end of a call to the handler's own partition: its failure, or null. */
   void note(Throwable failure) {
     if (failure != null) {

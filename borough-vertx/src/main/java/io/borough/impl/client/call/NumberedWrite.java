@@ -139,7 +139,7 @@ public final class NumberedWrite implements WriteBundle.Write {
   }
 
   private WriteRequest attempt(ClientSessions.Write write, ShardId shard) {
-    WriteRequest attempt = write.attempt(shard).ofUpload(pace != null);
+    WriteRequest attempt = write.attempt(shard).ofUpload(UploadPace.mayYield(pace));
     lastId = attempt.id();
     return attempt;
   }

@@ -59,6 +59,8 @@ import java.util.function.LongSupplier;
  * and one that needs the node for another result throws. Thread: any; futures complete on the caller's context.
  */
 public final class PartitionCalls {
+  private static final int PATIENCE_SHARES = 10; // an upload yields for one of these shares of its caller's time
+
   private final ClientState node;
   private final SizeLimits limits;
   private final String name;
@@ -66,6 +68,7 @@ public final class PartitionCalls {
   private final LongSupplier timeoutMs; // of an operation that begins now
   private final CallOrigin origin; // the turn that writes, or null
   private final LeaderWatch watch; // learns of failed reads and writes; or null
+  private final LongSupplier callerMs; // the time that the request or turn can spare; null outside of both
   private final UploadPace pace; // null unless the writes belong to an upload
 
   /**
@@ -75,11 +78,12 @@ public final class PartitionCalls {
    * @param timeoutMs the time limit of each operation
    */
   public PartitionCalls(ClientState node, SizeLimits limits, String name, LeaderHint fence, long timeoutMs) {
-    this(node, limits, SizeLimits.name(name), fence, () -> timeoutMs, null, null, null);
+    this(node, limits, SizeLimits.name(name), fence, () -> timeoutMs, null, null, null, null);
   }
 
   private PartitionCalls(ClientState node, SizeLimits limits, String name, LeaderHint fence, LongSupplier timeoutMs,
-      CallOrigin origin, LeaderWatch watch, UploadPace pace) {
+      CallOrigin origin, LeaderWatch watch, LongSupplier callerMs, UploadPace pace) {
+    this.callerMs = callerMs;
     this.pace = pace;
     this.watch = watch;
     this.node = node;
@@ -90,24 +94,31 @@ public final class PartitionCalls {
     this.origin = origin;
   }
 
-  /** Returns a sender whose writes are the calls of a turn. */
+  /** Returns a sender whose writes are the calls of a turn. Its uploads never yield, since its actor waits for them. */
   public PartitionCalls from(CallOrigin turn) {
-    return new PartitionCalls(node, limits, name, fence, timeoutMs, turn, watch, pace);
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, turn, watch, () -> 0, pace);
   }
 
-  /** Returns a sender that tells a watch of its failed reads and writes. */
-  public PartitionCalls watchedBy(LeaderWatch told) {
-    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, told, pace);
+  /**
+   * Returns a sender for the handler of a request.
+   *
+   * @param remainingMs returns how long the request's caller may yet wait
+   * @param told learns of the failed reads and writes; or null
+   */
+  public PartitionCalls ofRequest(LongSupplier remainingMs, LeaderWatch told) {
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, told, remainingMs, pace);
   }
 
   /** Returns a sender for the steps of one call: each of its operations gets the time that is left. */
   public PartitionCalls until(Deadline deadline) {
-    return new PartitionCalls(node, limits, name, fence, deadline::remainingMs, origin, watch, pace);
+    return new PartitionCalls(node, limits, name, fence, deadline::remainingMs, origin, watch, callerMs, pace);
   }
 
   /** Returns a sender for one upload or import, whose writes yield to the other writes of the shard. */
   public PartitionCalls ofUpload() {
-    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, watch, new UploadPace());
+    Deadline patience = !node.hasYieldingUploads() ? deadlineAfter(0)
+        : callerMs == null ? null : deadlineAfter(callerMs.getAsLong() / PATIENCE_SHARES);
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, watch, callerMs, new UploadPace(patience));
   }
 
   /** Returns the pace of a sender that {@link #ofUpload} has made. */
@@ -314,7 +325,7 @@ public final class PartitionCalls {
           : pace == null && command.conditions().isEmpty() ? node.sendSoon(write) : write.send();
     }
     BiFunction<ShardId, BusId, WireMessage> attempt =
-        (shard, busId) -> new WriteRequest(shard, null, bytes).ofUpload(pace != null);
+        (shard, busId) -> new WriteRequest(shard, null, bytes).ofUpload(UploadPace.mayYield(pace));
     return this.<WriteReply>call(watch == null ? attempt : watch.ofWrite(attempt), RetryPolicy.ONCE, fence, timeoutMs())
         .map(reply -> UploadPace.revisionOf(reply, pace));
   }

@@ -114,7 +114,8 @@ class MovedCallsTest {
   @Test
   void aHandlersWriteIsNotSentToAChildWhoseTermDoesNotContinueItsOwn() {
     serve((inbound, attempt) -> inbound.fail(ErrorCode.PARTITION_MOVED.failure("test")));
-    Partition fenced = node.client.cluster().localPartition("orders", node.client.routes().leaderOf(PARENT));
+    Partition fenced =
+        node.client.cluster().partitionOfRequest("orders", node.client.routes().leaderOf(PARENT), null, () -> 0);
     commitSplit();
     assertThat(failure(fenced.put(KEY, KEY)).code()).isEqualTo(ErrorCode.NOT_LEADER);
     assertThat(asked).isEmpty();

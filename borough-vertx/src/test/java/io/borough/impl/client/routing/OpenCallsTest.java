@@ -328,7 +328,8 @@ class OpenCallsTest {
       inbound.fail(ErrorCode.NOT_LEADER.failure("no longer"));
     });
     Partition local =
-        node.client.cluster().localPartition("orders", new LeaderHint(ShardId.of(1), AloneNode.NODE_ID, 7));
+        node.client.cluster().partitionOfRequest("orders", new LeaderHint(ShardId.of(1), AloneNode.NODE_ID, 7), null,
+            () -> 0);
     assertThat(failureCode(local.put(KEY, KEY))).isEqualTo(ErrorCode.NOT_LEADER);
     assertThat(asked).hasValue(1);
   }
