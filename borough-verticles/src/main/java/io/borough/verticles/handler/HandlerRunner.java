@@ -501,7 +501,7 @@ final class HandlerRunner {
       this.kept = kept;
       this.cluster = cluster;
       this.watch = open.message().repeat() == null ? null : cluster.watch(leader);
-      this.partition = cluster.partitionOfRequest(open.partition(), leader, watch, open::remainingMs);
+      this.partition = cluster.partitionOfRequest(open.partition(), leader, watch, open.patience());
       this.payload = payload;
       this.exchange = ExchangeHeader.read(payload.headers());
       this.served = exchange == null ? null : new ServedExchange(room, Vertx.currentContext(), open.streams());
@@ -539,7 +539,7 @@ final class HandlerRunner {
 
     @Override
     public Partition otherPartition(String name) {
-      return cluster.partitionOfRequest(name, null, null, open::remainingMs);
+      return cluster.partitionOfRequest(name, null, null, open.patience());
     }
 
     @Override

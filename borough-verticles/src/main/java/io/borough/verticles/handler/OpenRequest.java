@@ -3,6 +3,7 @@ package io.borough.verticles.handler;
 import io.borough.Channel;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.client.exchange.ExchangeHeader;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.intercept.ServedCall;
@@ -27,6 +28,7 @@ final class OpenRequest implements InstanceStreams.Call {
   static final long GRACE_MS = 1_000;
 
   private static final int MAX_CHANNELS = 64; // as many as a payload has streams
+  private static final int PATIENCE_SHARES = 10; // uploads yield for one of these shares of the request's time
 
   private final HandlerPool.Instance instance;
   private final ReplyForecast forecast;
@@ -70,12 +72,15 @@ final class OpenRequest implements InstanceStreams.Call {
   }
 
   /** Returns how long the caller may yet wait. With an idle timeout, its streams move the deadline. */
-  long remainingMs() {
-    return message().idleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : inbound.remainingMs();
+  long remainingNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(
+        message().idleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : inbound.remainingMs());
   }
 
-  long remainingNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(remainingMs());
+  /** Returns the moment at which all uploads of the request cease to yield, or null if its deadline moves. */
+  Deadline patience() {
+    return message().idleTimeoutMs() > 0 ? null
+        : new Deadline(inbound.ticker(), beganNanos + (inbound.deadlineNanos() - beganNanos) / PATIENCE_SHARES);
   }
 
   /** Sets what counts this request in its handler's scheduler, until the request ends. Thread: the handler's. */

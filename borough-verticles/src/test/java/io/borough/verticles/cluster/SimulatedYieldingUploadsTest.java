@@ -123,6 +123,25 @@ class SimulatedYieldingUploadsTest {
     assertThat(partsOf(other == null ? "films/1" : other)).contains((long) CHUNKS_OF_A_MIB);
   }
 
+  @Test
+  void theUploadsOfARequestShareOneTenthOfItsTime() {
+    cluster.nodes().forEach(node -> scenario.await(scenario.borough(node).deploy("series/*",
+        () -> new RequestVerticle() {
+          @Override
+          protected Future<Payload> handle(Request request) {
+            return request.partition().putBlob(KEY, film())
+                .compose(first -> request.otherPartition("films/1").putBlob(KEY, film()))
+                .map(second -> Payload.of(null));
+          }
+        }, new DeploymentOptions())));
+    long yieldingMs = millisOf(() -> putDuring(upload("films/2", true)));
+
+    putDuring(client.request("series/1", Payload.of(null), new RequestOptions().setTimeoutMs(5 * yieldingMs)));
+
+    assertThat(partsOf("series/1")).contains((long) SMALL_CHUNKS);
+    assertThat(partsOf("films/1")).containsOnly((long) CHUNKS_OF_A_MIB);
+  }
+
   /** Returns the simulated time that some work takes. */
   private long millisOf(Runnable work) {
     long beginNanos = scenario.nanos();

@@ -61,7 +61,6 @@ import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.LongSupplier;
 
 /**
  * Makes partitions, and sends the calls that need none: requests, and the questions for partitions' names and the ring.
@@ -129,11 +128,11 @@ public final class ClusterClient {
    *
    * @param fence the node's own leadership that writes must not outlive, or null
    * @param watch learns of the failed calls; or null
-   * @param remainingMs returns how long the request's caller may yet wait
+   * @param patience until when the request's uploads may yield; or null
    */
-  public Partition partitionOfRequest(String name, LeaderHint fence, LeaderWatch watch, LongSupplier remainingMs) {
+  public Partition partitionOfRequest(String name, LeaderHint fence, LeaderWatch watch, Deadline patience) {
     PartitionCalls calls = new PartitionCalls(state, limits, name, fence, defaultTimeoutMs);
-    return new PartitionClient(calls.ofRequest(remainingMs, watch));
+    return new PartitionClient(calls.ofRequest(patience, watch));
   }
 
   /** Returns a watch for a request that has begun in a leadership of this node. */

@@ -59,8 +59,6 @@ import java.util.function.LongSupplier;
  * and one that needs the node for another result throws. Thread: any; futures complete on the caller's context.
  */
 public final class PartitionCalls {
-  private static final int PATIENCE_SHARES = 10; // an upload yields for one of these shares of its caller's time
-
   private final ClientState node;
   private final SizeLimits limits;
   private final String name;
@@ -68,7 +66,7 @@ public final class PartitionCalls {
   private final LongSupplier timeoutMs; // of an operation that begins now
   private final CallOrigin origin; // the turn that writes, or null
   private final LeaderWatch watch; // learns of failed reads and writes; or null
-  private final LongSupplier callerMs; // the time that the request or turn can spare; null outside of both
+  private final Deadline patience; // until when uploads may yield; null if that has no end
   private final UploadPace pace; // null unless the writes belong to an upload
 
   /**
@@ -82,8 +80,8 @@ public final class PartitionCalls {
   }
 
   private PartitionCalls(ClientState node, SizeLimits limits, String name, LeaderHint fence, LongSupplier timeoutMs,
-      CallOrigin origin, LeaderWatch watch, LongSupplier callerMs, UploadPace pace) {
-    this.callerMs = callerMs;
+      CallOrigin origin, LeaderWatch watch, Deadline patience, UploadPace pace) {
+    this.patience = patience;
     this.pace = pace;
     this.watch = watch;
     this.node = node;
@@ -96,29 +94,28 @@ public final class PartitionCalls {
 
   /** Returns a sender whose writes are the calls of a turn. Its uploads never yield, since its actor waits for them. */
   public PartitionCalls from(CallOrigin turn) {
-    return new PartitionCalls(node, limits, name, fence, timeoutMs, turn, watch, () -> 0, pace);
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, turn, watch, deadlineAfter(0), pace);
   }
 
   /**
    * Returns a sender for the handler of a request.
    *
-   * @param remainingMs returns how long the request's caller may yet wait
+   * @param until when the request's uploads cease to yield; or null
    * @param told learns of the failed reads and writes; or null
    */
-  public PartitionCalls ofRequest(LongSupplier remainingMs, LeaderWatch told) {
-    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, told, remainingMs, pace);
+  public PartitionCalls ofRequest(Deadline until, LeaderWatch told) {
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, told, until, pace);
   }
 
   /** Returns a sender for the steps of one call: each of its operations gets the time that is left. */
   public PartitionCalls until(Deadline deadline) {
-    return new PartitionCalls(node, limits, name, fence, deadline::remainingMs, origin, watch, callerMs, pace);
+    return new PartitionCalls(node, limits, name, fence, deadline::remainingMs, origin, watch, patience, pace);
   }
 
   /** Returns a sender for one upload or import, whose writes yield to the other writes of the shard. */
   public PartitionCalls ofUpload() {
-    Deadline patience = !node.hasYieldingUploads() ? deadlineAfter(0)
-        : callerMs == null ? null : deadlineAfter(callerMs.getAsLong() / PATIENCE_SHARES);
-    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, watch, callerMs, new UploadPace(patience));
+    UploadPace own = new UploadPace(node.hasYieldingUploads() ? patience : deadlineAfter(0));
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, watch, patience, own);
   }
 
   /** Returns the pace of a sender that {@link #ofUpload} has made. */

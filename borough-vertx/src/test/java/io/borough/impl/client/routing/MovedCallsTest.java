@@ -115,7 +115,7 @@ class MovedCallsTest {
   void aHandlersWriteIsNotSentToAChildWhoseTermDoesNotContinueItsOwn() {
     serve((inbound, attempt) -> inbound.fail(ErrorCode.PARTITION_MOVED.failure("test")));
     Partition fenced =
-        node.client.cluster().partitionOfRequest("orders", node.client.routes().leaderOf(PARENT), null, () -> 0);
+        node.client.cluster().partitionOfRequest("orders", node.client.routes().leaderOf(PARENT), null, null);
     commitSplit();
     assertThat(failure(fenced.put(KEY, KEY)).code()).isEqualTo(ErrorCode.NOT_LEADER);
     assertThat(asked).isEmpty();

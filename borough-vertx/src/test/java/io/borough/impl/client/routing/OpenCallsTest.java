@@ -329,7 +329,7 @@ class OpenCallsTest {
     });
     Partition local =
         node.client.cluster().partitionOfRequest("orders", new LeaderHint(ShardId.of(1), AloneNode.NODE_ID, 7), null,
-            () -> 0);
+            null);
     assertThat(failureCode(local.put(KEY, KEY))).isEqualTo(ErrorCode.NOT_LEADER);
     assertThat(asked).hasValue(1);
   }
