@@ -30,8 +30,8 @@ class ReleasedApiTest {
 
   @Test
   void noReleaseHasLostItsRecord() throws IOException {
-    assertThat(Release.all()).map(Release::toString)
-        .containsSubsequence("level-0", "level-8", "level-10", "level-11", "level-12", "level-13", "level-13.1");
+    assertThat(Release.all()).map(Release::toString).containsSubsequence(
+        "level-0", "level-8", "level-10", "level-11", "level-12", "level-13", "level-13.1", "level-14");
   }
 
   @ParameterizedTest
