@@ -88,16 +88,17 @@ class ReadmeTest {
     }
   }
 
-  /** StarterClusterTest runs the starter's files and commands, and the guide shows copies of them. */
+  /** StarterClusterTest and StarterOnHostsTest run the starter's files and commands, of which the guide has copies. */
   @Test
   void theGuideClustersVertxAsTheStarterDoes() throws IOException {
     String readme = Files.readString(Path.of("starter", "README.md"));
     String commands = readme.split("(?=export BOROUGH_TRANSPORT=BUS)")[1];
-    String ofMachines = readme.split("(?=export HOST=)")[1];
+    String[] ofMachines = readme.split("(?=export HOST=)"); // on sockets, and with Hazelcast
 
     assertThat(Files.readString(Pages.DOCS.resolve("guide/embedding.md"))).contains(
         Files.readString(Path.of("starter", "src", "main", "resources", "cluster.xml")),
-        Files.readString(Path.of("starter", "cluster.options")), commands.split("```")[0], ofMachines.split("```")[0]);
+        Files.readString(Path.of("starter", "cluster.options")), commands.split("```")[0],
+        ofMachines[1].split("```")[0], ofMachines[2].split("```")[0]);
   }
 
   /** The guide's snippets have no imports, so a reader takes them from this page. */

@@ -54,13 +54,24 @@ class StarterOnHostsTest {
 
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void threeMachinesOnSocketsFormAClusterWithoutAWarningAndTwoOfThemServe() throws Exception {
+    checkMachines(StarterClusterTest.blocks("Build").get(0),
+        StarterClusterTest.blocks("Run on several machines").get(0));
+  }
+
+  @Test
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void threeMachinesFormAClusterWithoutAWarningAndTwoOfThemServe() throws Exception {
     List<String> blocks = StarterClusterTest.blocks("Run on a clustered Vert.x");
-    Path project = new ExampleBuild(folder).starterBuiltBy(blocks.get(0).strip());
+    checkMachines(blocks.get(0), blocks.get(2));
+  }
+
+  private void checkMachines(String build, String start) throws Exception {
+    Path project = new ExampleBuild(folder).starterBuiltBy(build.strip());
     Certificates authority = new Certificates(folder.resolve("authority"), "secp256r1", VALID);
     network = Network.of(HOSTS).orElseThrow();
     for (int host = 0; host < HOSTS; host++) {
-      String commands = blocks.get(2).replace("HOST=10.0.0.1", "HOST=10.0.0." + (host + 1));
+      String commands = start.replace("HOST=10.0.0.1", "HOST=10.0.0." + (host + 1));
       String withAddresses = Pattern.compile("10\\.0\\.0\\.(\\d)").matcher(commands)
           .replaceAll(address -> network.address(Integer.parseInt(address.group(1)) - 1));
       shells.add(shell(host, withAddresses + "exit").directory(machine(host, project, authority).toFile())
@@ -94,10 +105,12 @@ class StarterOnHostsTest {
     return machine;
   }
 
+  /** Asks a host from the next one, as a proxy on another machine does. */
   private void awaitAnswer(int host, String path, String pattern) {
+    String request = "curl --silent --noproxy '*' --max-time 10 http://" + network.address(host) + ":8080" + path;
     Awaitility.await(path + " of host " + host + " in " + folder).atMost(LIMIT).pollInterval(Duration.ofMillis(500))
         .failFast(() -> !shells.get(host).isAlive()).until(() -> {
-          Process curl = shell(host, "curl --silent --noproxy '*' --max-time 10 http://127.0.0.1:8080" + path).start();
+          Process curl = shell((host + 1) % HOSTS, request).start();
           return new String(curl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }, answer -> answer.matches(pattern));
   }
