@@ -6,7 +6,7 @@ import io.borough.Deactivation;
 enum ActorEnd {
   IDLE(Deactivation.IDLE, "had no requests for a while"),
   LEADERSHIP_LOST(Deactivation.LEADERSHIP_LOST, "belongs to a former leader"),
-  FAILED(Deactivation.FAILED, "has failed a turn, or a turn's writes were not applied"),
+  FAILED(Deactivation.FAILED, "has failed a turn, or could not confirm a turn's writes, as when its leader changes"),
   WRITTEN_DIRECTLY(Deactivation.WRITTEN_DIRECTLY, "does not know what was written to the partition directly"),
   UNDEPLOYED(Deactivation.UNDEPLOYED, "was undeployed");
 

@@ -269,7 +269,9 @@ abstract class MessengerContract {
     for (int i = 0; i < 3; i++) {
       small.request(b.busId(), ASK, LONG_MS);
     }
-    assertThat(failure(small.request(b.busId(), ASK, LONG_MS)).code()).isEqualTo(ErrorCode.OVERLOADED);
+    BoroughException refused = failure(small.request(b.busId(), ASK, LONG_MS));
+    assertThat(refused.code()).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(refused).hasMessageContaining("stream.maxPendingCalls");
     await(small.close());
   }
 

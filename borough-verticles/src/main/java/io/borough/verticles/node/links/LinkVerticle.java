@@ -227,8 +227,8 @@ public final class LinkVerticle extends VerticleBase {
   }
 
   private static void log(UnreachedNode node, boolean looksStopped, String omitted) {
-    String line = "This node cannot reach node {} {}. If that node runs, check the firewall and the network between the"
-        + " two, and the address that it announces: {}{}";
+    String line = "This node cannot reach node {} {}. If that node runs and is not stopping, check the firewall and"
+        + " the network between the two, and the address that it announces: {}{}";
     if (looksStopped) {
       LOG.info(line, node.nodeId(), node.where(), node.settings(), omitted);
     } else {

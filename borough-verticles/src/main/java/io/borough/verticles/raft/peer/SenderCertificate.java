@@ -49,7 +49,7 @@ final class SenderCertificate {
     String sender = header.getRequestorId().toStringUtf8();
     InetSocketAddress address = PeerAddressRegistry.of(sender);
     if (address == null) {
-      return "it names a sender whose address is not known here"; // a genuine one tries again
+      return "it names a sender whose address is not known here, as is normal while a node starts or joins";
     }
     try {
       CertificateIdentity identity = certificates.identify(session);

@@ -367,8 +367,8 @@ public final class CommandBatcher {
   }
 
   private BoroughException overloaded() {
-    return ErrorCode.OVERLOADED.failure(
-        waiting() + " writes of " + (queuedBytes + gates.heldBytes()) + " bytes are waiting already");
+    return ErrorCode.OVERLOADED.failure(waiting() + " writes of " + (queuedBytes + gates.heldBytes())
+        + " bytes are waiting already; the limits are raft.maxQueuedCommands, raft.maxQueuedBytes and the heap");
   }
 
   /** Proposes the queued writes, as far as entries may be in flight. */

@@ -217,7 +217,9 @@ class CommandBatcherTest {
     for (int i = 0; i < 3; i++) {
       add(60 * KIB, 5_000);
     }
-    assertThat(codeOf(add(60 * KIB, 5_000))).isEqualTo(ErrorCode.OVERLOADED);
+    Promise<WireMessage> refused = add(60 * KIB, 5_000);
+    assertThat(codeOf(refused)).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(refused.future().cause()).hasMessageContainingAll("raft.maxQueuedCommands", "raft.maxQueuedBytes");
   }
 
   /** Before it is proposed nothing has happened; afterwards nobody knows. The caller must hear which. */

@@ -148,7 +148,7 @@ public final class RequestRouter {
     Context context = CallerContext.of(vertx);
     if (waiting.size() >= maxWaiting && !RetryPolicy.isUnknown(inBundle)) {
       return CallerContext.failed(vertx, Failures.metIn(RoutedCall.describe(partition, kind),
-          ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader")));
+          ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader (stream.maxPendingCalls)")));
     }
     RoutedCall<R> call = new RoutedCall<>(shared, context, partition, point, request, kind, fence, write, timeoutMs);
     call.moveDeadline(movingNanos);

@@ -192,8 +192,8 @@ public final class FrameMessenger implements Messenger {
       return Contexts.failed(context, ErrorCode.PAYLOAD_TOO_LARGE.failure("the call takes " + ByteBudget.costOf(message)
           + " bytes in memory, and this node's heap has " + budget.maxBytes() + " for all calls"));
     } else if (call == null) {
-      BoroughException full =
-          ErrorCode.OVERLOADED.failure("too many calls, or too many bytes in them, wait for a reply");
+      BoroughException full = ErrorCode.OVERLOADED.failure("too many calls, or too many bytes in them, wait for a"
+          + " reply; the limits are stream.maxPendingCalls and the heap");
       pending.overloads().note(MessageType.of(message), full);
       return Contexts.failed(context, full);
     }
