@@ -156,11 +156,11 @@ public final class CallScheduler {
       Waiter waiter = first.next();
       first.remove();
       next = waiter;
-      begunByNext = 0;
       try {
         waiter.leftLine();
       } finally {
         next = null;
+        begunByNext = 0;
       }
     }
     if (line.isEmpty()) {

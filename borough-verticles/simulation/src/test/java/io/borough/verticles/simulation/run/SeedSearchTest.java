@@ -27,6 +27,9 @@ class SeedSearchTest {
    */
   static final List<Long> COVERING = List.of(22L, 81L, 25L, 7L, 8L, 9L, 36L);
 
+  /** Each has found a fault. A change of the code may give it another run. */
+  private static final List<Long> FINDERS = List.of(30_105_000_023L, 30_105_000_121L);
+
   private static final int FIXED_SEEDS = 90;
   private static final int AIMED_SEEDS = 200;
   private static final int AT_A_TIME = 2;
@@ -58,6 +61,13 @@ class SeedSearchTest {
   void allFixedSeedsPass() throws InterruptedException {
     Reach reach = reachEverything(Search.runOrRecall(LongStream.rangeClosed(1, FIXED_SEEDS).boxed().toList()));
     System.out.println("These seeds together reach as much: " + reach.fewSeeds());
+  }
+
+  @Test
+  @LongTest
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  void theSeedsThatHaveFoundFaultsPass() throws InterruptedException {
+    Search.runOrRecall(FINDERS);
   }
 
   @Test

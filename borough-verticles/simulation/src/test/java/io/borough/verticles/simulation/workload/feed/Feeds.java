@@ -134,11 +134,22 @@ public final class Feeds implements Workload {
     assertTold(crowd, put(FIRST, "k0", "to a crowd"), overloads ? 10_000 : PROMPT_MS);
     users.cluster().runFor(Duration.ofMillis(100));
     close(crowd);
-    users.cluster().runFor(Duration.ofMillis(3_700));
-    assertThat(openPolls()).as("the polls that are left").isBetween(0L, waiting - CROWD / 2);
+    assertThat(deepestFallOfPolls(3_700)).as("the polls that were released").isGreaterThanOrEqualTo(CROWD / 2);
     if (!overloads) {
       FeedWrites.PARTITIONS.forEach(partition -> assertTold(readers, put(partition, "k3", "to all"), PROMPT_MS));
     }
+  }
+
+  /** Lets time pass. The polls of other workloads come and go meanwhile: each look at a view's lag leaves some. */
+  private long deepestFallOfPolls(int duringMs) {
+    long most = openPolls();
+    long fall = 0;
+    for (int passedMs = 0; passedMs < duringMs; passedMs += 100) {
+      users.cluster().runFor(Duration.ofMillis(100));
+      most = Math.max(most, openPolls());
+      fall = Math.max(fall, most - openPolls());
+    }
+    return fall;
   }
 
   /** A waiting poll is answered after each quarter of the window, so that its reader's cursor stays within it. */
