@@ -1,5 +1,7 @@
 package io.borough.verticles.simulation.workload.stream;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.borough.Borough;
 import io.borough.Exchange;
 import io.borough.Payload;
@@ -14,7 +16,6 @@ import io.borough.verticles.simulation.workload.Users;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,21 +72,34 @@ final class IdleExchanges {
     List<SimulatedNode> up = users.cluster().running().stream().filter(SimulatedNode::isUp).toList();
     if (!up.isEmpty()) {
       StreamRoom room = up.get(users.random().nextInt(up.size())).streams().room();
-      List<Runnable> reserved = new ArrayList<>();
+      List<Runnable> reserved;
       try {
-        Stream.generate(() -> room.reserve(1)).limit(MAX_STREAMS).takeWhile(Objects::nonNull).forEach(reserved::add);
+        reserved = reserveAll(room);
       } catch (BoroughException full) {
         return Future.failedFuture(full);
       }
-      Callers.require(users, reserved.size() <= MAX_STREAMS / 2, "a node has room beyond its limit");
       users.cluster().world().after(Duration.ofMillis(users.random().nextInt(1_000)).toNanos(),
           () -> reserved.forEach(Runnable::run));
     }
     return Future.succeededFuture();
   }
 
-  /** Ends the exchanges of the nodes that are up. */
+  private static List<Runnable> reserveAll(StreamRoom room) {
+    return Stream.generate(() -> room.reserve(1)).limit(MAX_STREAMS).takeWhile(Objects::nonNull).toList();
+  }
+
+  /** When a connection is lost, an idle pair outlasts its streams by a task. So only lasting room is a fault. */
+  private void checkRoom(SimulatedNode node) {
+    users.eventually(() -> {
+      List<Runnable> reserved = reserveAll(node.streams().room());
+      reserved.forEach(Runnable::run);
+      assertThat(reserved.size()).as("the pairs for which %s has room", node).isLessThanOrEqualTo(MAX_STREAMS / 2);
+    });
+  }
+
+  /** Checks that no node has room beyond its limit, and ends the exchanges of the nodes that are up. */
   void end() {
+    users.cluster().running().stream().filter(SimulatedNode::isUp).forEach(this::checkRoom);
     resting.forEach((node, members) -> {
       if (Callers.isUp(users, node)) {
         members.forEach(member -> users.cluster().await(member.exchange.end()));
