@@ -5,12 +5,14 @@ import io.borough.impl.memory.BufferLoan;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufHolder;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
@@ -75,8 +77,10 @@ final class ClientReads extends ChannelDuplexHandler {
     channel.eventLoop().execute(() -> {
       if (channel.pipeline().context(this) != null) {
         droppedHandler = handler;
-        channel.pipeline().addBefore(channel.pipeline().context(WebSocketFrameDecoder.class).name(), null,
-            new BegunFrame());
+        ChannelHandlerContext decoder = channel.pipeline().context(WebSocketFrameDecoder.class);
+        BegunFrame begun = new BegunFrame();
+        ((ByteToMessageDecoder) decoder.handler()).setCumulator(begun);
+        channel.pipeline().addBefore(decoder.name(), null, begun);
       }
     });
   }
@@ -133,12 +137,6 @@ final class ClientReads extends ChannelDuplexHandler {
       dropped = true;
       begunBytes = 0;
       remove(unread.size());
-      channel.eventLoop().execute(() -> { // the decoder has the beginning of a frame
-        ChannelHandler decoder = channel.pipeline().get(WebSocketFrameDecoder.class);
-        if (decoder != null) {
-          channel.pipeline().remove(decoder);
-        }
-      });
       droppedHandler.run();
     }
   }
@@ -196,15 +194,40 @@ final class ClientReads extends ChannelDuplexHandler {
     remove(unread.size());
   }
 
-  /** Counts the bytes that the decoder collects. */
-  private final class BegunFrame extends ChannelInboundHandlerAdapter {
+  /**
+   * Counts the bytes that the decoder collects. The decoder would keep the whole buffer of its past frames for a few
+   * bytes of the next one, so an empty read has it take a small buffer, or none after a drop.
+   */
+  private final class BegunFrame extends ChannelInboundHandlerAdapter implements ByteToMessageDecoder.Cumulator {
+    private int bufferBytes; // the capacity of the decoder's last buffer
+
     @Override
     public void channelRead(ChannelHandlerContext position, Object message) {
-      if (droppedHandler != null && !dropped && message instanceof ByteBuf bytes) {
+      if (dropped) {
+        ReferenceCountUtil.release(message);
+        return;
+      }
+      if (droppedHandler != null && message instanceof ByteBuf bytes) {
         begunBytes += bytes.readableBytes();
       }
       position.fireChannelRead(message);
       dropIfTooMuch();
+      boolean oversized = begunBytes == 0 && bufferBytes > BufferLoan.ALLOWANCE_BYTES;
+      if (dropped || oversized && (holding || BUFFERS.isScarce())) {
+        position.fireChannelRead(Unpooled.EMPTY_BUFFER);
+      }
+    }
+
+    @Override
+    public ByteBuf cumulate(ByteBufAllocator allocator, ByteBuf kept, ByteBuf further) {
+      if (further != Unpooled.EMPTY_BUFFER) {
+        ByteBuf all = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(allocator, kept, further);
+        bufferBytes = all.capacity();
+        return all;
+      }
+      ByteBuf rest = dropped ? Unpooled.EMPTY_BUFFER : Unpooled.copiedBuffer(kept);
+      kept.release();
+      return rest;
     }
   }
 }

@@ -197,6 +197,14 @@ class BusyClientsTest {
     assertThat(usedBytes()).isLessThan(160L * MIB);
   }
 
+  /** A decoder that kept the buffer of its last frame would take 128 KiB more for each, which nothing counts. */
+  @LongTest
+  @Test
+  void socketsThatWaitWithLargeFramesTakeLittleBesidesThem() throws IOException {
+    flood("exchange/", 500, 500_000, 1);
+    assertThat(usedBytes()).isLessThan(125L * MIB);
+  }
+
   @LongTest
   @Test
   void tenThousandIdleSocketsOfExchangesStayUsable() throws IOException {
@@ -246,13 +254,14 @@ class BusyClientsTest {
       }
       return served >= 100;
     });
-    assertThat(usedBytes()).isLessThan(220L * MIB);
+    System.out.println("3000 clients, lines of " + lineBytes + ": " + usedBytes() / MIB + " MiB");
+    assertThat(usedBytes()).isLessThan(180L * MIB);
   }
 
   @LongTest
   @ParameterizedTest
-  @CsvSource({"exchange/, 1000, 2000, 5", "exchange/, 1000, 20, 5", "exchange/, 500, 500000, 1",
-      "exchange/echo, 500, 2000, 0", "socket/, 1000, 2000, 5", "socket/echo, 500, 2000, 0", "stream/, 1000, 2000, 5"})
+  @CsvSource({"exchange/, 1000, 2000, 5", "exchange/, 1000, 20, 5", "exchange/echo, 500, 2000, 0",
+      "socket/, 1000, 2000, 5", "socket/echo, 500, 2000, 0", "stream/, 1000, 2000, 5"})
   void otherBusyClientsGetBackpressure(String route, int count, int lineBytes, int answers) throws IOException {
     flood(route, count, lineBytes, answers);
   }
