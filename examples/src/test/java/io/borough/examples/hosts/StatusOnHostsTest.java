@@ -117,20 +117,20 @@ class StatusOnHostsTest {
     }
   }
 
-  /** The release neither fetches figures nor reads the fields that ask for it. */
+  /** The release neither fetches figures nor reads the fields that ask for it. It founds, and so sets the level. */
   @LongTest
   @Test
   void aCutIsNamedBesideANodeOfTheRelease() {
-    try (Hosts hosts = new Hosts(new Blueprint(SetUp.SOCKETS).withRelease(1, PreviousBuild.RELEASE.classPath()))) {
+    try (Hosts hosts = new Hosts(new Blueprint(SetUp.SOCKETS).withRelease(0, PreviousBuild.RELEASE.classPath()))) {
       List<Host> nodes = hosts.start().dataHosts();
 
-      hosts.network().breakLink(0, 2);
+      hosts.network().breakLink(1, 2);
 
-      eventually(() -> assertThat(items(hosts.gatewayOf(nodes.get(0)), "attention")).anyMatch(item ->
+      eventually(() -> assertThat(items(hosts.gatewayOf(nodes.get(1)), "attention")).anyMatch(item ->
           item.contains(idOf(nodes.get(2)) + " at " + hosts.addressOf(nodes.get(2)) + " on Raft's port 7002")));
-      eventually(() -> assertThat(hosts.gatewayOf(nodes.get(1)).send("GET", "/status", null).body())
+      eventually(() -> assertThat(hosts.gatewayOf(nodes.get(0)).send("GET", "/status", null).body())
           .contains("uptimeMs").doesNotContain("\"error\""));
-      assertThat(hosts.gatewayOf(nodes.get(1)).metric("borough_port_refusals_total",
+      assertThat(hosts.gatewayOf(nodes.get(0)).metric("borough_port_refusals_total",
           "borough_raft_port_refusals_total", "borough_message_refusals_total")).isZero();
     }
   }
