@@ -105,6 +105,7 @@ final class Blueprint {
       Path own = Files.createDirectories(folder.resolve(name));
       boolean holdsData = index < DATA_HOSTS;
       JsonObject config = JsonObject.of("name", name, "holdsData", holdsData, "rare", rareCount,
+          "runsRelease", releases.containsKey(index),
           "members", setUp.isClustered() ? String.join(",", NAMES.subList(0, size())) : name,
           "exposing", setUp.isClustered() ? String.join(",", NAMES.subList(0, DATA_HOSTS + 1)) : name);
       JsonObject security = JsonObject.of("insecure", true);

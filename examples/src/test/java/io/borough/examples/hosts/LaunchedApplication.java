@@ -3,7 +3,6 @@ package io.borough.examples.hosts;
 import io.borough.Borough;
 import io.borough.ConfiguredBoroughVerticle;
 import io.borough.examples.bus.BusRefresh;
-import io.borough.examples.media.Logbook;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -55,7 +54,8 @@ public final class LaunchedApplication extends VerticleBase {
   public static final class Node extends ConfiguredBoroughVerticle {
     @Override
     protected Future<?> deployments(Borough borough) {
-      return config().getBoolean("holdsData") ? vertx.deployVerticle(new Logbook()) : Future.succeededFuture();
+      return config().getBoolean("holdsData") ? vertx.deployVerticle(ReleasedLogbook.orPresent(config()))
+          : Future.succeededFuture();
     }
 
     @Override
