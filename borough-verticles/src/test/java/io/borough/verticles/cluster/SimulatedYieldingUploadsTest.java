@@ -19,13 +19,16 @@ import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -77,11 +80,21 @@ class SimulatedYieldingUploadsTest {
 
   /** Has eight callers put without a pause until some work has ended, and waits for that. */
   private void putDuring(Future<?> work) {
-    scenario.await(Future.all(IntStream.range(0, 8).mapToObj(caller -> putUntil(work)).toList()));
+    scenario.await(repeatUntil(work, 8, () -> client.partition("other").put(KEY, KEY)));
   }
 
-  private Future<?> putUntil(Future<?> work) {
-    return work.isComplete() ? work : client.partition("other").put(KEY, KEY).compose(put -> putUntil(work));
+  /** Ends as the work does, when each of some callers has ended its last call. */
+  private static Future<?> repeatUntil(Future<?> work, int callers, Supplier<Future<?>> call) {
+    return Future.all(Stream.generate(() -> Future.<Void>future(ended -> repeat(work, call, ended))).limit(callers)
+        .toList()).compose(all -> work);
+  }
+
+  private static void repeat(Future<?> work, Supplier<Future<?>> call, Promise<Void> ended) {
+    if (work.isComplete()) {
+      ended.complete();
+    } else {
+      call.get().onComplete(answer -> repeat(work, call, ended), ended::fail);
+    }
   }
 
   /** Checks a range of a partition's blob, and returns the number of chunks in each write. */
@@ -157,6 +170,21 @@ class SimulatedYieldingUploadsTest {
     putDuring(client.request("cinemas/1", Payload.of(null), new RequestOptions().setTimeoutMs(60_000)));
 
     assertThat(partsOf("films/1")).containsOnly((long) CHUNKS_OF_A_MIB);
+  }
+
+  /** In small parts it would wait for 43 turns. */
+  @Test
+  void anUploadBesideSlowTurnsSoonReturnsToLargeParts() {
+    cluster.nodes().forEach(node -> scenario.borough(node).turns("cinemas/*", turn -> node.vertx().timer(200)
+        .map(passed -> {
+          turn.put(Buffer.buffer("turn"), KEY);
+          return Payload.of(null);
+        })));
+    Future<?> upload = upload("cinemas/1", false);
+
+    putDuring(repeatUntil(upload, 2, () -> client.request("cinemas/1", Payload.of(null))));
+
+    assertThat(partsOf("cinemas/1")).contains((long) SMALL_CHUNKS, (long) CHUNKS_OF_A_MIB).hasSizeLessThan(20);
   }
 
   @Test

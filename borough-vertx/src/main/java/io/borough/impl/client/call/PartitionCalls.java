@@ -316,6 +316,14 @@ public final class PartitionCalls {
   /** Sends one atomic write with further mutations, which may be null, behind the command's own. */
   public Future<Long> write(Command command, EncodedMutations further) {
     byte[] bytes = (fence == null ? command : command.withTerm(fence.term())).toBytes(further);
+    if (pace == null) {
+      return send(command, bytes);
+    }
+    long beginNanos = node.ticker().nanos();
+    return send(command, bytes).onSuccess(revision -> pace.written(bytes.length, node.ticker().nanos() - beginNanos));
+  }
+
+  private Future<Long> send(Command command, byte[] bytes) {
     if (fence == null) {
       NumberedWrite write = new NumberedWrite(node, name, bytes, timeoutMs()).of(pace);
       return origin != null ? write.sendFrom(origin)

@@ -2,10 +2,15 @@ package io.borough.impl.client.call;
 
 import io.borough.impl.async.Deadline;
 import io.borough.impl.message.RaftMessages.WriteReply;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Remembers whether the leader's last reply has asked one upload or import to yield to the shard's other writes. It
  * then sends one small part at a time, until its patience ends.
+ *
+ * <p>Over a long line, or beside slow turns, small parts would make the upload many times slower. So it yields only
+ * while its writes are less than a second behind a minimum rate. The waits for its source do not count.
  *
  * <p>Thread: any.
  */
@@ -13,6 +18,10 @@ public final class UploadPace {
   /** The most bytes of values in a part of an upload that yields, unless one value is larger. */
   public static final int SMALL_PART_BYTES = 192 * 1024;
 
+  private static final long MIN_BYTES_A_SECOND = 8 << 20;
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final AtomicLong behindNanos = new AtomicLong(); // two seconds at most, so that a long fault is forgotten
   private final Deadline patience; // null if it has no end
   private volatile boolean asked;
 
@@ -26,7 +35,14 @@ public final class UploadPace {
 
   /** Returns whether a write offers the leader to yield, given the pace of its upload or null. */
   static boolean mayYield(UploadPace pace) {
-    return pace != null && (pace.patience == null || !pace.patience.hasPassed());
+    return pace != null && pace.behindNanos.get() < SECOND_NANOS
+        && (pace.patience == null || !pace.patience.hasPassed());
+  }
+
+  /** Notes how long a write of the upload has taken. */
+  void written(int bytes, long nanos) {
+    long lateNanos = nanos - bytes * SECOND_NANOS / MIN_BYTES_A_SECOND;
+    behindNanos.updateAndGet(behind -> Math.max(0, Math.min(2 * SECOND_NANOS, behind + lateNanos)));
   }
 
   /** Returns how large the next part may be, given its size in an upload that is alone. */
