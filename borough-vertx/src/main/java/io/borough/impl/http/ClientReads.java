@@ -212,7 +212,7 @@ final class ClientReads extends ChannelDuplexHandler {
       }
       position.fireChannelRead(message);
       dropIfTooMuch();
-      boolean oversized = begunBytes == 0 && bufferBytes > BufferLoan.ALLOWANCE_BYTES;
+      boolean oversized = droppedHandler != null && begunBytes == 0 && bufferBytes > BufferLoan.ALLOWANCE_BYTES;
       if (dropped || oversized && (holding || BUFFERS.isScarce())) {
         position.fireChannelRead(Unpooled.EMPTY_BUFFER);
       }

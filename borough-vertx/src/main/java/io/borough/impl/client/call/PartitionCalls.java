@@ -320,7 +320,7 @@ public final class PartitionCalls {
       return send(command, bytes);
     }
     long beginNanos = node.ticker().nanos();
-    return send(command, bytes).onSuccess(revision -> pace.written(bytes.length, node.ticker().nanos() - beginNanos));
+    return send(command, bytes).onSuccess(revision -> pace.written(bytes.length, beginNanos, node.ticker().nanos()));
   }
 
   private Future<Long> send(Command command, byte[] bytes) {

@@ -3,7 +3,6 @@ package io.borough.impl.client.call;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Remembers whether the leader's last reply has asked one upload or import to yield to the shard's other writes. It
@@ -18,12 +17,13 @@ public final class UploadPace {
   /** The most bytes of values in a part of an upload that yields, unless one value is larger. */
   public static final int SMALL_PART_BYTES = 192 * 1024;
 
-  private static final long MIN_BYTES_A_SECOND = 8 << 20;
+  private static final long MIN_RATE = 8 << 20; // bytes a second
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final AtomicLong behindNanos = new AtomicLong(); // two seconds at most, so that a long fault is forgotten
   private final Deadline patience; // null if it has no end
   private volatile boolean asked;
+  private volatile long behindNanos; // two seconds at most, so that a long fault is forgotten
+  private Long lastEndNanos; // of a write; null before the first. Guarded by this
 
   UploadPace(Deadline patience) {
     this.patience = patience;
@@ -35,14 +35,15 @@ public final class UploadPace {
 
   /** Returns whether a write offers the leader to yield, given the pace of its upload or null. */
   static boolean mayYield(UploadPace pace) {
-    return pace != null && pace.behindNanos.get() < SECOND_NANOS
+    return pace != null && pace.behindNanos < SECOND_NANOS
         && (pace.patience == null || !pace.patience.hasPassed());
   }
 
-  /** Notes how long a write of the upload has taken. */
-  void written(int bytes, long nanos) {
-    long lateNanos = nanos - bytes * SECOND_NANOS / MIN_BYTES_A_SECOND;
-    behindNanos.updateAndGet(behind -> Math.max(0, Math.min(2 * SECOND_NANOS, behind + lateNanos)));
+  /** Notes the end of one of the upload's writes. The time in which writes overlap counts once. */
+  synchronized void written(int bytes, long beginNanos, long endNanos) {
+    long nanos = Math.min(endNanos - beginNanos, lastEndNanos == null ? Long.MAX_VALUE : endNanos - lastEndNanos);
+    lastEndNanos = endNanos;
+    behindNanos = Math.max(0, Math.min(2 * SECOND_NANOS, behindNanos + nanos - bytes * SECOND_NANOS / MIN_RATE));
   }
 
   /** Returns how large the next part may be, given its size in an upload that is alone. */
