@@ -9,6 +9,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.testing.UnitTest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -63,7 +64,12 @@ class WriteBuffersTest {
   @Test
   void idleStoresWithFullBuffersAreFlushedForTheOneThatIsWritten() {
     List<RocksStore> all = open(13, 8 * MIB);
-    all.subList(1, 13).forEach(store -> write(store, 700));
+    for (RocksStore idle : all.subList(1, 13)) {
+      write(idle, 700);
+      // A buffer counts for RocksDB's own bound until its flush has ended, which a slow disk delays.
+      Awaitility.await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5))
+          .until(() -> all.stream().allMatch(store -> store.property("rocksdb.num-immutable-mem-table").equals("0")));
+    }
     long before = version(all.get(0));
     write(all.get(0), 500);
     assertThat(version(all.get(0))).isEqualTo(before);
