@@ -9,7 +9,6 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.testing.UnitTest;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -66,9 +65,7 @@ class WriteBuffersTest {
     List<RocksStore> all = open(13, 8 * MIB);
     for (RocksStore idle : all.subList(1, 13)) {
       write(idle, 700);
-      // A buffer counts for RocksDB's own bound until its flush has ended, which a slow disk delays.
-      Awaitility.await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5))
-          .until(() -> all.stream().allMatch(store -> store.property("rocksdb.num-immutable-mem-table").equals("0")));
+      version(idle); // drains the overlay, which could otherwise keep so much that the written buffer is the largest
     }
     long before = version(all.get(0));
     write(all.get(0), 500);
