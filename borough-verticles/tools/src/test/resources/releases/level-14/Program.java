@@ -1071,7 +1071,7 @@ public final class Program {
     report.accept("options", "of the release 13.1: "
         + List.of(streams.getStream().getMaxWindowBytes(), streams.getStream().isRefuseSpentSources()));
     BoroughOptions uploads = new BoroughOptions(
-        JsonObject.of("stream", JsonObject.of("failRefusedExchanges", true, "yieldingUploads", false)));
+        JsonObject.of("stream", JsonObject.of("failRefusedExchanges", true, "yieldingUploads", true)));
     for (BoroughOptions each : List.of(uploads, new BoroughOptions())) {
       report.accept("options", (each == uploads ? "of level 14: " : "of level 14 by default: ")
           + List.of(each.getStream().isFailRefusedExchanges(), each.getStream().isYieldingUploads()));

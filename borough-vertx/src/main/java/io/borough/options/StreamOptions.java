@@ -42,8 +42,8 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
   /** False: a burst of items overloads a node only for a moment, which an exchange should outlast. */
   public static final boolean DEFAULT_FAIL_REFUSED_EXCHANGES = false;
 
-  /** True: one upload at its full rate makes the small writes of its shard many times slower. */
-  public static final boolean DEFAULT_YIELDING_UPLOADS = true;
+  /** False: an upload that yields takes longer, and Borough cannot see every deadline that it must keep. */
+  public static final boolean DEFAULT_YIELDING_UPLOADS = false;
 
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Integer> WINDOW_BYTES =
@@ -323,7 +323,7 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
    * Sets whether the uploads of blobs and the imports yield to the small writes of their shard. The option of the node
    * that reads the source counts.
    *
-   * @param yieldingUploads true, the default, keeps those writes quick; false gives each upload its full rate
+   * @param yieldingUploads true keeps those writes quick; false, the default, gives each upload its full rate
    * @return this
    */
   public StreamOptions setYieldingUploads(boolean yieldingUploads) {

@@ -12,6 +12,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.options.RequestOptions;
+import io.borough.options.StreamOptions;
 import io.borough.testing.BufferSink;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
@@ -56,7 +57,7 @@ class SimulatedYieldingUploadsTest {
   @BeforeEach
   void start() {
     cluster = scenario.cluster()
-        .options(options -> options.setShards(1).setMaxBatchBytes(2 * MIB))
+        .options(options -> options.setShards(1).setMaxBatchBytes(2 * MIB).getStream().setYieldingUploads(true))
         .onStart(node -> node.borough().deploy("films/*", () -> new RequestVerticle() {
           @Override
           protected Future<Payload> handle(Request request) {
@@ -188,8 +189,8 @@ class SimulatedYieldingUploadsTest {
   }
 
   @Test
-  void withoutTheOptionAnUploadHasLargePartsBesidePuts() {
-    cluster.options(options -> options.getStream().setYieldingUploads(false));
+  void byDefaultAnUploadHasLargePartsBesidePuts() {
+    cluster.options(options -> options.setStream(new StreamOptions()));
 
     putDuring(scenario.borough(cluster.addClient()).partition("films/1").putBlob(KEY, film()));
 

@@ -51,7 +51,7 @@ public final class Program {
   public static void run(String folder, BiConsumer<String, String> report) throws Exception {
     BoroughOptions options = new BoroughOptions().setDataDir(Path.of(folder, "node").toString()).setShards(1)
         .setTransport(Transport.SOCKETS).setHttpPort(0).setRequestTimeoutMs(60_000)
-        .setStream(new StreamOptions().setYieldingUploads(false));
+        .setStream(new StreamOptions().setYieldingUploads(true));
     Vertx vertx = Vertx.vertx();
     Borough borough = Borough.create(vertx, options);
     try {
@@ -187,7 +187,7 @@ public final class Program {
         "the second gets " + outcome(borough.partition("films").putBlob(Buffer.buffer("a"), source.reader())));
     source.end(Buffer.buffer("of it"));
     report.accept("a source with two calls", "the first gets " + outcome(first.map(Payload::body)));
-    report.accept("an upload that does not yield", outcome(borough.partition("films")
+    report.accept("an upload that may yield", outcome(borough.partition("films")
         .putBlob(Buffer.buffer("b"), streamOf(List.of(Buffer.buffer(new byte[300_000]))))));
   }
 

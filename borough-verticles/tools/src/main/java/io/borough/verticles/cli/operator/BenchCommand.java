@@ -193,8 +193,8 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--beside-vertx", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "WORK",
         description = "stream or items (of 100 bytes), compared with HTTP/2; request (one at a time), requests (as many"
             + " as --inflight) or busyrequest (one at a time during a stream), compared with the event bus; getblob or"
-            + " putblob, compared with a local file; busyput (the rate of an upload, and the latency of a small put"
-            + " to its partition every 10 ms), compared with each alone;"
+            + " putblob, compared with a local file; busyput (the rate of a yielding upload, and the latency of a small"
+            + " put to its partition every 10 ms), compared with each alone;"
             + " exchange (items of 100 bytes, each answered), compared with a"
             + " duplex stream that is written by hand on Borough; log (an exchange whose items are stored in batches)"
             + " or logs (100 of them in 100 partitions), compared with a handler that stores one item at a time. A list"
