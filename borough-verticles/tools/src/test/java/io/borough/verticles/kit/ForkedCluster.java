@@ -132,6 +132,11 @@ public final class ForkedCluster implements AutoCloseable {
     }
   }
 
+  /** Makes a node that should hold so many times the replicas of another. */
+  public ForkedNode makeWithWeight(int weight) {
+    return make(common.copy().put("weight", weight));
+  }
+
   /** Begins to start a node that joins the first one, or founds the cluster when it is the first. */
   public ForkedNode launch(ForkedNode node) {
     nodes.add(node);

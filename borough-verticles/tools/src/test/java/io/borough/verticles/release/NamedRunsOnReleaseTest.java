@@ -39,9 +39,11 @@ class NamedRunsOnReleaseTest {
         + Path.of(Payroll.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     String[] former = actors(Payroll.Former.class, Payroll.Former.class);
     String[] named = actors(Payroll.Named.class, Payroll.NamedVersion.class);
-    try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
-      ForkedNode node = cluster.make().running(release).withMain(Payroll.Node.class);
-      cluster.start(List.of(node));
+    try (ForkedCluster cluster = new ForkedCluster(folder, "--redundancy=0").onSockets()) {
+      ForkedNode node = cluster.makeWithWeight(100).running(release).withMain(Payroll.Node.class);
+      ForkedNode laggard = cluster.make().running(release); // has no replica, and keeps the level from rising
+      cluster.start(List.of(node, laggard));
+      assertThat(laggard.stop()).isZero();
       client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
       relaunch(node, release, former);
       Payroll older = start("pay/older", AWAITING, "old", "pam");
