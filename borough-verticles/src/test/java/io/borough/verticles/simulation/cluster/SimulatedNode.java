@@ -10,7 +10,9 @@ import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.ClientNode;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.NodeProvider;
 import io.borough.verticles.io.DurableFiles;
@@ -280,6 +282,12 @@ public final class SimulatedNode {
     } catch (BoroughException stopped) { // by itself, as a node does that has left
       return false;
     }
+  }
+
+  /** Returns whether a node that {@link #isUp} knows that it has left. It stops a moment later, and serves meanwhile. */
+  public boolean isAboutToStop() {
+    RingNode row = isClient() ? null : routes().ring().node(nodeId());
+    return row != null && row.state() == NodeState.LEFT;
   }
 
   public boolean isPaused() {

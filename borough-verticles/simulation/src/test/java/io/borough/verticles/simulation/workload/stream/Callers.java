@@ -14,10 +14,10 @@ final class Callers {
 
   private Callers() {}
 
-  /** Returns whether a node has neither crashed nor begun to stop. */
+  /** Returns whether a node has not crashed, left or begun to stop. */
   static boolean isUp(Users users, Borough node) {
     return Stream.concat(users.cluster().running().stream(), users.cluster().clients().stream())
-        .anyMatch(each -> each.borough() == node && each.isUp());
+        .anyMatch(each -> each.borough() == node && each.isUp() && !each.isAboutToStop());
   }
 
   /** Runs a task on the present context, usually soon and sometimes after seconds. */
