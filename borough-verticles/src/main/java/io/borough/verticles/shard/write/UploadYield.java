@@ -54,6 +54,7 @@ final class UploadYield {
     if (!isPart(write.message()) || held.isEmpty() && mayPass(write) || heldBytes + bytesOf(write) > maxBytes) {
       return false;
     }
+    Probes.reached("a part of an upload waits for small writes");
     long nowNanos = write.ticker().nanos();
     held.add(new Held(write, nowNanos + (write.deadlineNanos() - nowNanos) / WAITS_PER_TIMEOUT));
     heldBytes += bytesOf(write);

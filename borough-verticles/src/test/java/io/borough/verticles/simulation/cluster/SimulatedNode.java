@@ -284,7 +284,7 @@ public final class SimulatedNode {
     }
   }
 
-  /** Returns whether a node that {@link #isUp} knows that it has left. It stops a moment later, and serves meanwhile. */
+  /** Returns whether a node that {@link #isUp} knows that it has left. It serves for a moment, and then stops. */
   public boolean isAboutToStop() {
     RingNode row = isClient() ? null : routes().ring().node(nodeId());
     return row != null && row.state() == NodeState.LEFT;

@@ -112,7 +112,7 @@ public final class PartitionCalls {
     return new PartitionCalls(node, limits, name, fence, deadline::remainingMs, origin, watch, patience, pace);
   }
 
-  /** Returns a sender for one upload or import, whose writes yield to the other writes of the shard. */
+  /** Returns a sender for one upload or import, whose writes may yield to the other writes of the shard. */
   public PartitionCalls ofUpload() {
     UploadPace own = new UploadPace(node.hasYieldingUploads() ? patience : deadlineAfter(0));
     return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, watch, patience, own);

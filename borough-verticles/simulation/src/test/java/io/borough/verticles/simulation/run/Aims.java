@@ -63,6 +63,8 @@ final class Aims {
       entry("a listed range is written in the log entry of its transaction", List.of("workload Programs")),
       entry("a message would overtake its predecessor", List.of(MESSAGES, "fault REFUSALS", "fault SLOW_SUBMIT")),
       entry("a moment fails for good", FAILING_BACKUPS),
+      entry("a part of an upload waits for small writes", List.of("workload Downloads",
+          "limit the chunks of a blob's part", "limit the open bytes of uploads that yield")),
       entry("a partition is rewound", REWINDS),
       entry("a partition passes the front of the timers", List.of("workload Timers",
           "limit the partitions with due timers", "limit the open batches of timers")),
