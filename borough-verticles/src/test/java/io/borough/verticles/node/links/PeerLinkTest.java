@@ -40,6 +40,16 @@ class PeerLinkTest {
   }
 
   @Test
+  void aPortThatClosesBeforeTheOthersIsReportedOnlyIfThatOutlastsAStop() {
+    probe(1, Outcome.OPEN, Outcome.OPEN);
+    probe(PeerLink.FAILURES_OF_A_STOP - 1, Outcome.REFUSED, Outcome.OPEN);
+    assertThat(link.unreached(0)).isNull();
+
+    probe(1, Outcome.REFUSED, Outcome.OPEN);
+    assertThat(link.unreached(0).where()).endsWith("Raft's port 7 (refused)");
+  }
+
+  @Test
   void whatHasFailedBeforeARestartOrLongAgoIsNotReported() {
     link.setLive(new BusId("first"));
     probe(3, Outcome.REFUSED, Outcome.REFUSED);
