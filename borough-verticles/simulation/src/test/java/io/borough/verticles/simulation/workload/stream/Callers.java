@@ -2,9 +2,12 @@ package io.borough.verticles.simulation.workload.stream;
 
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.workload.Users;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.ReplyException;
 import java.util.stream.Stream;
 
 /** What the callers of this package's workloads share. */
@@ -16,8 +19,19 @@ final class Callers {
 
   /** Returns whether a node has not crashed, left or begun to stop. */
   static boolean isUp(Users users, Borough node) {
+    return serving(users, node).anyMatch(each -> !each.isAboutToStop());
+  }
+
+  /** Returns whether the end of a caller's node explains a failure. A node that has left serves until it stops. */
+  static boolean hasGone(Users users, Borough node, Throwable cause) {
+    boolean isStopped = Failures.of(cause).code() == ErrorCode.STOPPED
+        || cause instanceof ReplyException && cause.getMessage().startsWith("{\"code\":\"STOPPED\"");
+    return serving(users, node).allMatch(each -> isStopped && each.isAboutToStop());
+  }
+
+  private static Stream<SimulatedNode> serving(Users users, Borough node) {
     return Stream.concat(users.cluster().running().stream(), users.cluster().clients().stream())
-        .anyMatch(each -> each.borough() == node && each.isUp() && !each.isAboutToStop());
+        .filter(each -> each.borough() == node && each.isUp());
   }
 
   /** Runs a task on the present context, usually soon and sometimes after seconds. */
@@ -35,7 +49,8 @@ final class Callers {
 
   /** Returns a call's failure, which fails the run unless the caller's own node has gone. */
   static <T> Future<T> unexplained(Users users, Borough node, String call, Throwable cause) {
-    return Future.failedFuture(isUp(users, node) ? new AssertionError(call + " has failed: " + cause, cause)
-        : ErrorCode.CONNECTION_LOST.failure("the caller's node has stopped"));
+    return Future.failedFuture(hasGone(users, node, cause)
+        ? ErrorCode.CONNECTION_LOST.failure("the caller's node has stopped")
+        : new AssertionError(call + " has failed: " + cause, cause));
   }
 }

@@ -50,7 +50,8 @@ final class Handlers {
       return vertx.undeploy(deployment).compose(gone -> vertx.timer(1 + users.random().nextInt(300)))
           .compose(waited -> deploy(node))
           .<Void>mapEmpty() // a deployment's id depends on the other runs of this JVM, and must not reach the trace
-          .recover(cause -> Callers.isUp(users, node) ? Future.failedFuture(cause) : Future.succeededFuture());
+          .recover(cause -> Callers.hasGone(users, node, cause) ? Future.succeededFuture()
+              : Future.failedFuture(cause));
     });
   }
 }
