@@ -244,7 +244,8 @@ public final class Workflows {
    * @param borough a started node or client
    * @param partition the run's partition
    * @return completes or times out as {@link #retry} does. Refusals: 404 {@code NO_RUN}; 409 {@code OTHER_RUN}; 409
-   *     {@code RUN_ENDED}
+   *     {@code RUN_ENDED}; 409 {@code INVALID_SETTLEMENT} when the run has failed by itself and has been restarted
+   *     during the call, and so is open again
    */
   public static Future<Void> terminate(Borough borough, String partition) {
     return RunOrders.give(borough.partition(partition), RunAction.TERMINATE);

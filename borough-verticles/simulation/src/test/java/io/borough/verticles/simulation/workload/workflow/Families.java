@@ -66,6 +66,7 @@ public final class Families implements Workload {
   private final Set<String> roots = new HashSet<>();
   private final Set<String> erased = new HashSet<>(); // perhaps
   private final Set<String> terminated = new HashSet<>(); // perhaps
+  private final Set<String> restarted = new HashSet<>(); // perhaps
   private final List<Assurance> assurances = new ArrayList<>();
   private final Map<String, Integer> answers = new TreeMap<>(); // for the trace
   private Users users;
@@ -205,6 +206,7 @@ public final class Families implements Workload {
   }
 
   private Future<String> restart(Borough node, String partition) {
+    restarted.add(partition);
     return answer("restart", assure(partition, "a restart", Workflows.restart(node, partition), Families::wasRestarted),
         NO_RUN, OTHER_RUN, "NOT_RESTARTABLE");
   }
@@ -213,10 +215,15 @@ public final class Families implements Workload {
     return diary.rounds().stream().anyMatch(round -> round.state() == FAILED && !round.equals(diary.last()));
   }
 
+  /** A restart clears the refusal of an order that has come too late, perhaps before its caller has read it. */
   private Future<String> terminate(Borough node, String partition) {
     terminated.add(partition);
+    String round = seen.get(partition).id();
     return answer("terminate", assure(partition, "a termination", Workflows.terminate(node, partition),
-        diary -> "TERMINATED".equals(diary.last().reason())), NO_RUN, RUN_ENDED);
+        diary -> "TERMINATED".equals(diary.last().reason())), NO_RUN, RUN_ENDED)
+        .recover(cause -> cause instanceof HandlerException refusal && refusal.reason().equals("INVALID_SETTLEMENT")
+            && restarted.contains(partition) && !seen.get(partition).id().equals(round)
+            ? Future.succeededFuture("restarted") : Future.failedFuture(cause));
   }
 
   private <T> Future<T> assure(String partition, String told, Future<T> call, Predicate<Member.Diary> holds) {
