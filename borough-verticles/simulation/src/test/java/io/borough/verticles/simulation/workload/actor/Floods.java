@@ -130,9 +130,10 @@ public final class Floods implements Workload {
   private static void aCacheReturnsItsMemory(ActorDrill drill) {
     drill.expect(drill.put("1"), WRITTEN);
     drill.expect(drill.read(GET), "1");
-    long bytes = drill.rise("actors.cache.bytes");
+    boolean isCached = drill.rise("actors.cache.bytes") > 0; // other actors may have all of the node's capacity
     drill.expect(drill.read((actor, read) -> read.get(WatchedActors.KEY).map(Buffer::toString).map(Payload::of)), "1");
-    drill.expectRise("actors.cache.hits.total", bytes > 0 ? 1 : 0);
+    drill.expectRise("actors.cache.hits.total", isCached ? 1 : 0);
+    long bytes = drill.rise("actors.cache.bytes"); // only now, since the first read may have evicted one of them
     drill.expect(drill.turn((actor, call) -> {
       Turn turn = (Turn) call;
       IntStream.range(0, 12).forEach(each -> turn.put(Buffer.buffer("k" + each % 8), Buffer.buffer(new byte[each])));

@@ -187,7 +187,7 @@ public final class Tasks implements Workload {
       String partition = PARTITIONS.get(0);
       String key = recentKey(id);
       return node.partition(partition).tasks(null, MAX_TASKS)
-          .compose(listed -> log.cancel(partition + key, node.partition(partition).cancelTask(key)));
+          .compose(listed -> log.cancel(partition + key, () -> node.partition(partition).cancelTask(key)));
     });
     users.repeat("drop of tasks", 1_200, (node, id) -> node.partition(DROPPED).drop());
   }

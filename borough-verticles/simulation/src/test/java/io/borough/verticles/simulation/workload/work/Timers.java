@@ -123,7 +123,7 @@ public final class Timers implements Workload {
     users.repeat("timer's cancellation", 900, (node, id) -> {
       String partition = PARTITIONS.get(random.nextInt(2));
       String timer = recentId(id);
-      return log.cancel(partition + timer, node.partition(partition).cancelTimer(timer));
+      return log.cancel(partition + timer, () -> node.partition(partition).cancelTimer(timer));
     });
     users.repeat("drop of timers", 1_500, (node, id) -> node.partition(DROPPED).drop());
   }

@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Every run of a workload's turns, in the order of the world. A run writes its number into its partition, so the keys
@@ -82,13 +83,13 @@ final class TurnLog<E> {
     return found;
   }
 
-  /** Notes a cancellation that has just been called. */
-  Future<Long> cancel(String name, Future<Long> call) {
+  /** Notes a cancellation, and then calls it. Turns may run within that call, because its thread may be preempted. */
+  Future<Long> cancel(String name, Supplier<Future<Long>> call) {
     Cancellation noted = new Cancellation();
     noted.name = name;
     noted.begun = runs.size();
     cancellations.add(noted);
-    return call.andThen(ended -> {
+    return call.get().andThen(ended -> {
       if (ended.succeeded()) {
         noted.acknowledged = runs.size();
       } else if (ended.cause() instanceof UnavailableException) {
