@@ -66,7 +66,8 @@ public final class Families implements Workload {
   private final Set<String> roots = new HashSet<>();
   private final Set<String> erased = new HashSet<>(); // perhaps
   private final Set<String> terminated = new HashSet<>(); // perhaps
-  private final Set<String> restarted = new HashSet<>(); // perhaps
+  private final Map<String, Integer> begunRestarts = new HashMap<>();
+  private final Map<String, Integer> answeredRestarts = new HashMap<>();
   private final List<Assurance> assurances = new ArrayList<>();
   private final Map<String, Integer> answers = new TreeMap<>(); // for the trace
   private Users users;
@@ -206,9 +207,9 @@ public final class Families implements Workload {
   }
 
   private Future<String> restart(Borough node, String partition) {
-    restarted.add(partition);
+    begunRestarts.merge(partition, 1, Integer::sum);
     return answer("restart", assure(partition, "a restart", Workflows.restart(node, partition), Families::wasRestarted),
-        NO_RUN, OTHER_RUN, "NOT_RESTARTABLE");
+        NO_RUN, OTHER_RUN, "NOT_RESTARTABLE").onSuccess(told -> answeredRestarts.merge(partition, 1, Integer::sum));
   }
 
   private static boolean wasRestarted(Member.Diary diary) {
@@ -219,10 +220,11 @@ public final class Families implements Workload {
   private Future<String> terminate(Borough node, String partition) {
     terminated.add(partition);
     String round = seen.get(partition).id();
+    int pastRestarts = answeredRestarts.getOrDefault(partition, 0);
     return answer("terminate", assure(partition, "a termination", Workflows.terminate(node, partition),
         diary -> "TERMINATED".equals(diary.last().reason())), NO_RUN, RUN_ENDED)
         .recover(cause -> cause instanceof HandlerException refusal && refusal.reason().equals("INVALID_SETTLEMENT")
-            && restarted.contains(partition) && !seen.get(partition).id().equals(round)
+            && begunRestarts.getOrDefault(partition, 0) > pastRestarts && !seen.get(partition).id().equals(round)
             ? Future.succeededFuture("restarted") : Future.failedFuture(cause));
   }
 
