@@ -31,8 +31,9 @@ public interface Admin {
    * <p>Takes as long as the copying takes. The cluster goes on with it when this node stops, and begins it again when
    * another node fails. Calls that come while a backup runs share the next one.
    *
-   * @return the backup. Fails with {@code BACKUP_FAILED}, or with {@code CORRUPT_DATA} when no replica of a shard is
-   *     intact; earlier backups stay as they are. Fails as a read does when the system shard has no leader for a minute
+   * @return the backup. Fails with {@code BACKUP_FAILED}, with {@code CORRUPT_DATA} when no replica of a shard is
+   *     intact, or with {@code STORAGE_FAILED} when a node's disk has failed the last attempt; earlier backups stay as
+   *     they are. Fails as a read does when the system shard has no leader for a minute
    */
   Future<BackupInfo> backup();
 

@@ -2,7 +2,6 @@ package io.borough.verticles.shard.backup;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.command.outbox.MessageHold;
 import io.borough.impl.message.backup.BackupMessages.CheckpointRequest;
@@ -119,7 +118,7 @@ public final class CheckpointHandler implements ShardFeature {
           throw ErrorCode.COMPACTED.failure("the replica of shard " + cut.shard() + " lacks entries of its log");
         }
         return applied;
-      }).onSuccess(inbound::reply).onFailure(cause -> inbound.fail(Failures.of(cause)));
+      }).onSuccess(inbound::reply).onFailure(cause -> inbound.fail(replica.failureOfTask(cause)));
     } else if (inbound.expiresWithin(RaftReplica.REPLY_MARGIN_MS + POLL_MS)) {
       inbound.fail(ErrorCode.UNAVAILABLE.failure("the replica of shard " + cut.shard() + " is behind its leader"));
     } else {

@@ -2,6 +2,7 @@ package io.borough.verticles.shard.replica;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftRole;
@@ -258,6 +259,13 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
   @Override
   public boolean isClosed() {
     return log.isClosed();
+  }
+
+  /** Names the failure of a worker's task on this replica's files, which may have been closed while the task waited. */
+  public BoroughException failureOfTask(Throwable cause) {
+    BoroughException failure = Failures.of(cause);
+    return failure.code() == ErrorCode.STORAGE_FAILED && isClosed()
+        ? ErrorCode.UNAVAILABLE.failure("the replica has stopped: " + Failures.messageOf(failure), failure) : failure;
   }
 
   /** Returns whether the replica runs and its configuration names it, so that it votes. */

@@ -91,7 +91,7 @@ public final class SeedHandler {
       resources.workers().call(vertx, () -> {
         work.run(parent);
         return new Ack();
-      }).onComplete(inbound::reply, cause -> inbound.fail(Failures.of(cause)));
+      }).onComplete(inbound::reply, cause -> inbound.fail(parent.failureOfTask(cause)));
     } else if (inbound.expiresWithin(RaftReplica.REPLY_MARGIN_MS + POLL_MS)) {
       inbound.fail(ErrorCode.UNAVAILABLE.failure("its replica is behind its leader"));
     } else {
