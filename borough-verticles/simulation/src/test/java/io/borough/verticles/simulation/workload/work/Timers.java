@@ -50,6 +50,7 @@ public final class Timers implements Workload {
   private static final String DROPPED = PARTITIONS.get(5);
   private static final String LATE = "late-timer/0";
   private static final long MAX_LATE_MS = 500;
+  private static final long FIRST_MEDIAN_MS = 3_000; // until a resumed cluster has compared its clocks
 
   private final Scripts scripts = new Scripts();
   private final Outcomes orders = new Outcomes();
@@ -58,6 +59,7 @@ public final class Timers implements Workload {
   private Users users;
   private TurnLog<Step> log;
   private long restoredMs = Long.MAX_VALUE;
+  private long resumedMs = Long.MAX_VALUE;
 
   private enum Kind { AFTER, AT, EVERY, CRON, FAR, CANCEL, DIRECT }
 
@@ -84,7 +86,7 @@ public final class Timers implements Workload {
    *
    * @param due null if it is not known
    * @param armedMs when it has got its time, which setting the same schedule again does not change
-   * @param lastWasRestored whether it has got the time of its last run from the cluster before a restore
+   * @param lastWasRestored whether its last run counts as its first one in a restored cluster
    */
   private record Armed(Plan plan, Run<Step> since, Instant due, Timer last, long armedMs, boolean lastWasRestored) {
     Armed(Plan plan, Run<Step> since, Instant due) {
@@ -221,13 +223,18 @@ public final class Timers implements Workload {
         Armed armed = timers.remove(timer.id());
         check(partition, armed, run);
         if (step.fired.kind == Kind.EVERY || step.fired.kind == Kind.CRON) {
-          boolean isRestored = armed.armedMs < restoredMs && run.atMs() >= restoredMs;
-          timers.put(timer.id(), new Armed(step.fired, run, null, timer, run.atMs(), isRestored));
+          timers.put(timer.id(), new Armed(step.fired, run, null, timer, run.atMs(), isFirstAfterRestore(armed, run)));
         }
       }
       step.changes.forEach(plan -> timers.compute(plan.id, (id, former) -> changed(former, plan, run)));
     }
     return timers;
+  }
+
+  /** The run after a first one is a first one too, if the shard could not tell yet how long the outage was. */
+  private boolean isFirstAfterRestore(Armed armed, Run<Step> run) {
+    return run.atMs() >= restoredMs
+        && (armed.armedMs < restoredMs || armed.lastWasRestored && armed.armedMs - resumedMs < FIRST_MEDIAN_MS);
   }
 
   private static Armed changed(Armed former, Plan plan, Run<Step> run) {
@@ -380,6 +387,7 @@ public final class Timers implements Workload {
 
   @Override
   public void verifyResumed(Restored restored) {
+    resumedMs = users.nowMs();
     drain(restored.users());
     restored.users().awaitIdle(LATE);
   }
