@@ -69,6 +69,7 @@ public final class QueuesWalk {
       }
       assertThat(walk.isIdle()).as("all messages have arrived, and are removed").isTrue();
     }
+    walk.active.takeReady(9).forEach(walk::read); // a message may have been reported after a read had found it
     int bytes = TAIL_BYTES + random.nextInt(2);
     Buffer body = Buffer.buffer(new byte[bytes - new QueuedMessage("s", 1, Buffer.buffer(), null).bytes()]);
     walk.active.add(new NewMessage("new", new QueuedMessage("s", 1, body, null), 0));
