@@ -197,15 +197,14 @@ public final class IdempotentSends implements Workload {
   }
 
   /**
-   * A request awaits no deployment, and then fails with the unknown outcome of an earlier attempt if it has one. It
-   * awaits a node's start only while few others do. It gives way like a send when its partition holds most of a full
-   * queue.
+   * A request awaits no deployment, and then fails with the unknown outcome of an earlier attempt if it has one. It is
+   * not repeated when its leader is overloaded. It gives way like a send when its partition holds most of a full queue.
    */
   private static boolean mayAskAgain(Series its, Throwable cause) {
     return cause instanceof ReplyException reply && (reply.failureCode() == ErrorCode.NO_HANDLER.httpStatus()
         || reply.getMessage().matches("\\{\"code\":\"(CONNECTION|LEADERSHIP)_LOST\".*")
-        || reply.getMessage().contains(" requests wait already for the handlers of node ")
-        || its.isSlow && reply.failureCode() == ErrorCode.OVERLOADED.httpStatus());
+        || reply.failureCode() == ErrorCode.OVERLOADED.httpStatus()
+            && (its.isSlow || !reply.getMessage().contains("maxQueuedBytes")));
   }
 
   private static DeliveryOptions to(String partition) {
