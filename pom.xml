@@ -33,7 +33,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Stands in every jar instead of the time of the build, so that two builds of one commit are the same bytes. -->
-    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
     <!-- The distribution, which borough-tools assembles and the examples start. -->
     <borough.home>${borough.home.parent}/borough</borough.home>
     <borough.home.parent>${maven.multiModuleProjectDirectory}/borough-verticles/target</borough.home.parent>
