@@ -119,6 +119,10 @@ final class HandlerRunner {
       inbound.fail(outOfOrder());
       return;
     }
+    if (requests.hasSendsRepeatedBy(inbound.message())) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("node " + nodeId + " still handles the sends that this one repeats"));
+      return;
+    }
     int own = requests.of(inbound.message().partition());
     // Against a partition's only request each other partition counts once, so that a busy one cannot keep it out.
     IntSupplier open = () -> own == 0 ? Math.min(requests.partitions(), pool.open()) : pool.open();

@@ -3,6 +3,8 @@ package io.borough.verticles.handler;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.RunPlace;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +55,13 @@ final class OpenRequests {
   /** Returns the number of a partition's open requests. */
   int of(String partition) {
     return partitions.getOrDefault(partition, 0);
+  }
+
+  /** Returns whether a request begins to repeat sends whose handler may still write, and so would undo later ones. */
+  boolean hasSendsRepeatedBy(HandlerRequest request) {
+    RunPlace place = request.repeat();
+    return place != null && place.beginsRepetition() && of(request.partition()) > 0
+        && all().anyMatch(each -> place.repeats(each.message().repeat()) && !each.inbound().expiresWithin(0));
   }
 
   /** Returns the number of partitions with open requests. */

@@ -12,20 +12,26 @@ import java.util.function.Predicate;
  * The last request that this node's handlers have taken of each recent run. A request is refused unless it is the next
  * one, so none passes a request that was refused, or that went to another node. The instance that has taken a run's
  * first request takes them all, because two instances have no order. A handler that may block needs the threads of all
- * its instances, so there the sender must ask for that. A forgotten run only costs its sender a repetition.
+ * its instances, so there the sender must ask for that. A run that has been repeated is refused. A forgotten run
+ * only costs its sender a repetition.
  *
  * <p>Thread: any.
  */
 final class SendRuns {
   private static final int MAX_RUNS = 8_192;
 
-  private final Map<Long, Run> runs = new LinkedHashMap<>(16, 0.75f, true); // the least recent first; guarded by this
+  private final Map<Long, Run> runs = new LinkedHashMap<>(16, 0.75f, true); // by series, least recent first; guarded
 
   private static final class Run {
+    private final RunPlace first;
     private WeakReference<HandlerPool.Instance> instance; // a run is remembered beyond an undeployment
     private boolean isSpread; // over all instances
     private long taken;
     private long firstRefused = Long.MAX_VALUE; // of the requests that were taken
+
+    Run(RunPlace first) {
+      this.first = first;
+    }
 
     boolean allows(HandlerPool.Instance taker) {
       return isSpread || instance.refersTo(taker);
@@ -34,13 +40,22 @@ final class SendRuns {
 
   /** Returns whether a request may be taken now. The place may be null, as in the other methods. */
   boolean isNext(RunPlace place) {
-    if (place == null || place.position() == 0) {
+    if (place == null || !place.isOrdered()) {
       return true;
     }
     synchronized (this) {
-      Run run = runs.get(place.run());
+      if (place.position() == 0) {
+        Run latest = runs.get(place.series());
+        return latest == null || !latest.first.repeats(place);
+      }
+      Run run = runOf(place);
       return run != null && run.taken == place.position() - 1;
     }
+  }
+
+  private Run runOf(RunPlace place) {
+    Run latest = runs.get(place.series());
+    return latest != null && latest.first.run() == place.run() ? latest : null;
   }
 
   /** Returns which instances may take a request that {@link #isNext} allows. */
@@ -49,7 +64,7 @@ final class SendRuns {
       return any -> true;
     }
     synchronized (this) {
-      Run run = runs.get(place.run());
+      Run run = runOf(place);
       return each -> run != null && run.allows(each);
     }
   }
@@ -58,7 +73,8 @@ final class SendRuns {
   void taken(RunPlace place, HandlerPool.Instance instance) {
     if (place != null && place.isOrdered()) {
       synchronized (this) {
-        Run run = runs.computeIfAbsent(place.run(), id -> new Run());
+        Run run = runs.compute(place.series(),
+            (series, latest) -> latest == null || place.repeats(latest.first) ? new Run(place) : latest);
         if (place.position() == 0) { // the router may send it again, after an instance has refused it
           run.instance = new WeakReference<>(instance);
           run.isSpread = !place.asksForSameInstance() && instance.mayBlock();
@@ -76,7 +92,7 @@ final class SendRuns {
   void refused(RunPlace place) {
     if (place != null && place.isOrdered()) {
       synchronized (this) {
-        Run run = runs.get(place.run());
+        Run run = runOf(place);
         if (run != null) {
           run.firstRefused = Math.min(run.firstRefused, place.position());
         }
@@ -90,7 +106,7 @@ final class SendRuns {
       return true;
     }
     synchronized (this) {
-      Run run = runs.get(place.run());
+      Run run = runOf(place);
       return run != null && run.firstRefused > place.position();
     }
   }

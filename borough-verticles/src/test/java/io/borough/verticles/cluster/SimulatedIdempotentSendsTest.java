@@ -92,6 +92,33 @@ class SimulatedIdempotentSendsTest {
     assertStoredInOrder(200, interruption);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSendWhoseConnectionWasLostDoesNotUndoTheLaterOnes(boolean bySender) {
+    start();
+    Promise<Void> released = Promise.promise();
+    work = request -> seen.size() == 1 ? released.future().compose(now -> put(request)) : put(request);
+    expose(new BusOptions().setIdempotent(true));
+    client.call(borough -> {
+      PartitionSender<Integer> sender = borough.sender(NAME, IDEMPOTENT);
+      IntStream.range(0, 3).forEach(bySender ? sender::write
+          : number -> client.vertx().eventBus().send("readings", number, toPartition()));
+      return Future.succeededFuture();
+    });
+    cluster.runUntil("the handler is called", () -> !seen.isEmpty());
+    SimulatedNode leader = cluster.leaderOf(SHARD);
+    cluster.network().cutBus(client);
+    cluster.runFor(Duration.ofSeconds(13)); // until the client counts the leader as lost
+    cluster.network().heal();
+    cluster.runFor(Duration.ofSeconds(6));
+    assertThat(cluster.leaderOf(SHARD)).as("the leader").isSameAs(leader);
+    leader.call(borough -> Future.succeededFuture(released.tryComplete()));
+    cluster.runUntil("the first number is repeated", () -> seen.lastIndexOf(0) > 0);
+
+    assertStoredInOrder(3, Interruption.STEP_DOWN);
+    assertThat(logged()).isEmpty();
+  }
+
   @Test
   void anIdempotentSenderWithoutAHandlerFailsAtOnce() {
     start();

@@ -23,10 +23,21 @@ class SendRunsTest {
 
   @Test
   void theLeastRecentRunIsForgottenAndRefused() {
-    LongStream.rangeClosed(1, 10_000).forEach(run -> runs.taken(new RunPlace(2 * run, 0), null));
+    LongStream.rangeClosed(1, 10_000).forEach(run -> runs.taken(new RunPlace(run << 32, 0), null));
 
-    assertThat(runs.isNext(new RunPlace(2, 1))).isFalse();
-    assertThat(runs.isNext(new RunPlace(20_000, 1))).isTrue();
-    assertThat(runs.isNext(new RunPlace(20_000, 2))).isFalse();
+    assertThat(runs.isNext(new RunPlace(1L << 32, 1))).isFalse();
+    assertThat(runs.isNext(new RunPlace(10_000L << 32, 1))).isTrue();
+    assertThat(runs.isNext(new RunPlace(10_000L << 32, 2))).isFalse();
+  }
+
+  @Test
+  void aSendThatArrivesAfterItsRepetitionIsRefused() {
+    RunPlace first = new RunPlace(8, 0);
+    runs.taken(first, null);
+    runs.taken(first.repetition(), null);
+
+    assertThat(runs.isNext(first)).isFalse();
+    assertThat(runs.isNext(first.next())).isFalse();
+    assertThat(runs.isNext(first.repetition().next())).isTrue();
   }
 }

@@ -186,23 +186,45 @@ public sealed interface HandlerMessages extends RecordMessage {
 
   /**
    * The place of an idempotent request in a <i>run</i>: the requests to one partition that a sender has in flight
-   * together, and that a leader takes only in their order.
+   * together, and that a leader takes only in their order. A run and the runs that repeat it are a <i>series</i>.
    *
-   * @param run a random number, which is even if one instance must take the whole run, and always odd from release
-   *     13.1; 0 for a request that has no order
+   * @param run even if one instance must take the whole run; 0 for a request that has no order. The high bits are
+   *     random and name the series, and the low bits rise with each repetition. Release 13.1 sends any odd number
    * @param position counts from 0
    */
   record RunPlace(long run, long position) {
     /** The place of a request that has no order. */
     public static final RunPlace UNORDERED = new RunPlace(0, 0);
+    /** Is never sent. It asks that an idempotent request be a run of its own, which each further attempt repeats. */
+    public static final RunPlace OWN_RUN = new RunPlace(0, -1);
+
+    private static final int REPETITION_BITS = 20;
 
     /** Returns the first place of a new run. */
     public static RunPlace first(RandomGenerator random, boolean sameInstance) {
-      return new RunPlace(sameInstance ? random.nextLong() & ~1L | 2 : random.nextLong() | 1, 0);
+      return new RunPlace(random.nextLong() << REPETITION_BITS | (sameInstance ? 2 : 1), 0);
     }
 
     public RunPlace next() {
       return new RunPlace(run, position + 1);
+    }
+
+    /** Returns the first place of the run that repeats this one. */
+    public RunPlace repetition() {
+      return new RunPlace(run + 2, 0);
+    }
+
+    public long series() {
+      return run >>> REPETITION_BITS;
+    }
+
+    public boolean beginsRepetition() {
+      return position == 0 && run - (series() << REPETITION_BITS) > 2;
+    }
+
+    /** Returns whether this run repeats that of another place, which may be null. */
+    public boolean repeats(RunPlace other) {
+      return other != null && other.series() == series() && other.run < run;
     }
 
     public boolean isOrdered() {

@@ -6,6 +6,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.request.OrderedRequests;
 import io.borough.impl.flow.OrderedWriter;
+import io.borough.impl.message.HandlerMessages.RunPlace;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -31,7 +32,7 @@ final class OrderedSender<T> implements PartitionSender<T> {
     this.host = host;
     this.partition = partition;
     this.requests = new OrderedRequests(host.vertx(), host.ticker(),
-        (name, payload, own) -> host.request(new BusRequest(name, payload, own)), partition, options);
+        (name, payload, own) -> host.request(new BusRequest(name, payload, own), RunPlace.OWN_RUN), partition, options);
     refuseId(options.getHeaders());
     this.writer = new OrderedWriter<>(CallerContext.of(host.vertx()), host.budget().writeQueues(),
         "the sender to partition " + partition, new Requests(), 1, Integer.MAX_VALUE);

@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 /**
  * The sends in flight to one partition's idempotent handler, which are repeated by go-back-N. When one must be repeated
  * the run is broken: it takes no more sends, waits for the open ones, and gives that send back with all later ones. The
- * leader takes the sends of a run only in their order.
+ * leader takes the sends of a run only in their order. It takes a repetition only when the handler has ended the sends
+ * that are repeated, which the sender cannot know after a lost connection.
  *
  * <p>So a send that has succeeded is kept while an earlier one is open, but only until its memory is needed. The open
  * sends before it then leave the run. They are not repeated any more, because they would take effect after it.
@@ -31,6 +32,8 @@ final class SendRun<T> {
   private final Consumer<T> finished;
   private final Set<Attempt> unfinished = new LinkedHashSet<>(); // the bytes of the address's sends bound it
   private RunPlace last;
+  private boolean isGivenBack; // the run of the last place
+  private boolean hasLeavers; // likewise: open sends, for which a repetition must not wait
   private int open; // of the unfinished attempts, as the next fields
   private long endedBytes;
   private long bytesFromBreak; // those of the ended attempts that will be repeated
@@ -153,7 +156,13 @@ final class SendRun<T> {
   /** Begins an attempt, which starts a new run if all earlier sends are finished or were given back. */
   Attempt begin(T send, long bytes) {
     assert !isBroken() || broken("a send joins a broken run, and would pass one that is to be repeated");
-    last = unfinished.isEmpty() ? newRun.get() : last.next();
+    if (unfinished.isEmpty()) {
+      last = isGivenBack && !hasLeavers ? last.repetition() : newRun.get();
+      isGivenBack = false;
+      hasLeavers = false;
+    } else {
+      last = last.next();
+    }
     Attempt attempt = new Attempt(send, bytes, last);
     unfinished.add(attempt);
     open++;
@@ -169,6 +178,7 @@ final class SendRun<T> {
       assert first != firstBreak || broken("a send is released behind one that is to be repeated");
       if (first.state == State.OPEN) {
         first.state = State.LEFT;
+        hasLeavers = true;
         open--;
       } else {
         finish(first);
@@ -195,6 +205,7 @@ final class SendRun<T> {
     assert unfinished.iterator().next() == firstBreak || broken("a run goes back beyond its first break");
     unfinished.forEach(attempt -> repeated.accept(attempt.send));
     unfinished.clear();
+    isGivenBack = true;
     firstBreak = null;
     endedBytes = 0;
     bytesFromBreak = 0;

@@ -79,7 +79,7 @@ public final class RequestClient {
    *
    * @param callStack the partitions whose turns wait for the reply
    * @param origin the turn that sends the request, or null
-   * @param place in a run, whose sender repeats the request; null for any other request
+   * @param place in a run, whose sender repeats the request; {@link RunPlace#OWN_RUN}; or null for any other request
    */
   public Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> callStack,
       CallOrigin origin, RunPlace place) {
@@ -93,13 +93,17 @@ public final class RequestClient {
           "no node has actors for partition " + partition + ", and only actors answer reads; " + patterns.get()));
     }
     Payload sent = headed(payload == null ? Payload.of(null) : payload, options);
-    RetryPolicy policy = policy(partition, options, place);
+    boolean hasOwnRun = RunPlace.OWN_RUN.equals(place);
+    RetryPolicy policy = policy(partition, options, hasOwnRun ? null : place);
     long timeoutMs = Math.max(options.getTimeoutMs(), options.getIdleTimeoutMs());
     long longestMs = options.getIdleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : timeoutMs; // of a turn
     RequestSession.Numbered turn = policy == RetryPolicy.TURN && named.isEmpty() ? turns.begin(longestMs) : null;
     Buffer requestId = turn != null ? turn.id().toBuffer() : named.isEmpty() ? nextId() : Buffer.buffer(named);
-    RunPlace repeat = policy == RetryPolicy.IDEMPOTENT && !OfferedStreams.hasUpload(sent) ? RunPlace.UNORDERED : place;
-    Sending sending = new Sending(partition, sent, requestId, turn, options, callStack, repeat);
+    RunPlace repeat = hasOwnRun ? null : place;
+    if (policy == RetryPolicy.IDEMPOTENT && !OfferedStreams.hasUpload(sent)) {
+      repeat = hasOwnRun ? RunPlace.first(router.ticker().environment().random(), false) : RunPlace.UNORDERED;
+    }
+    Sending sending = new Sending(partition, sent, requestId, turn, options, callStack, repeat, hasOwnRun);
     if (origin == null) {
       return send(sending, policy, timeoutMs);
     }
@@ -169,17 +173,19 @@ public final class RequestClient {
     private final List<String> callStack;
     private final List<StreamDigest> digests;
     private final OfferedStreams offered; // null without streams
-    private final RunPlace repeat; // null unless a handler that a change of the leader interrupts is called again
+    private final boolean hasOwnRun;
     private final long idleMs;
     private final boolean moves; // the progress of an upload moves the deadline
+    private RunPlace repeat; // of the next attempt; null unless a handler that is interrupted is called again
     private IdleDeadline idle; // null without an idle timeout
     private PayloadParts encoded; // null when each attempt encodes the payload
     private PayloadStreams streams;
     private BusId receiver; // of the last attempt
 
     Sending(String partition, Payload payload, Buffer requestId, RequestSession.Numbered turn, RequestOptions options,
-        List<String> callStack, RunPlace repeat) {
+        List<String> callStack, RunPlace repeat, boolean hasOwnRun) {
       this.repeat = repeat;
+      this.hasOwnRun = hasOwnRun;
       this.turn = turn;
       this.read = options.isRead();
       this.principal = options.getPrincipal();
@@ -240,6 +246,9 @@ public final class RequestClient {
       HandlerRequest request = new HandlerRequest(shard, partition, parts, requestId, named, true, callStack,
           leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen(), principal,
           moves ? idleMs : 0, router.routes().featureLevel() < FeatureLevel.LEVEL_13 ? null : repeat);
+      if (hasOwnRun && repeat != null) {
+        repeat = repeat.repetition();
+      }
       return read ? new ReadTurnRequest(request) : request;
     }
 

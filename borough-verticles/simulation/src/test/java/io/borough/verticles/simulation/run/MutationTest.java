@@ -139,7 +139,7 @@ class MutationTest {
 
   @Test
   void withoutTheOrderOfARunASendPassesARefusedOne() throws Exception {
-    replace(CLIENT.resolve("bus/SendRun.java"), "unfinished.isEmpty() ? newRun.get() : last.next()", "newRun.get()");
+    replace(CLIENT.resolve("bus/SendRun.java"), "last = last.next();", "last = newRun.get();");
     assertThat(failure("IdempotentSends", 2)).containsPattern("the sends to meter/.* skip number");
   }
 
