@@ -60,8 +60,14 @@ final class OpenRequests {
   /** Returns whether a request begins to repeat sends whose handler may still write, and so would undo later ones. */
   boolean hasSendsRepeatedBy(HandlerRequest request) {
     RunPlace place = request.repeat();
-    return place != null && place.beginsRepetition() && of(request.partition()) > 0
-        && all().anyMatch(each -> place.repeats(each.message().repeat()) && !each.inbound().expiresWithin(0));
+    return place != null && (place.beginsRepetition() || place.equals(RunPlace.SEQUENTIAL))
+        && of(request.partition()) > 0
+        && all().anyMatch(each -> repeats(request, each.message()) && !each.inbound().expiresWithin(0));
+  }
+
+  private static boolean repeats(HandlerRequest request, HandlerRequest other) {
+    return request.partition().equals(other.partition()) && (request.repeat().isOrdered()
+        ? request.repeat().repeats(other.repeat()) : request.requestId().equals(other.requestId()));
   }
 
   /** Returns the number of partitions with open requests. */

@@ -60,7 +60,7 @@ final class SendRuns {
 
   /** Returns which instances may take a request that {@link #isNext} allows. */
   Predicate<HandlerPool.Instance> takersOf(RunPlace place) {
-    if (place == null || place.position() == 0) {
+    if (place == null || !place.isOrdered() || place.position() == 0) {
       return any -> true;
     }
     synchronized (this) {
@@ -102,7 +102,7 @@ final class SendRuns {
 
   /** Returns whether a request that was taken may reach its handler: no earlier one was refused meanwhile. */
   boolean mayBegin(RunPlace place) {
-    if (place == null || place.position() == 0) {
+    if (place == null || !place.isOrdered() || place.position() == 0) {
       return true;
     }
     synchronized (this) {

@@ -195,10 +195,10 @@ public sealed interface HandlerMessages extends RecordMessage {
   record RunPlace(long run, long position) {
     /** The place of a request that has no order. */
     public static final RunPlace UNORDERED = new RunPlace(0, 0);
-    /** Is never sent. It asks that an idempotent request be a run of its own, which each further attempt repeats. */
-    public static final RunPlace OWN_RUN = new RunPlace(0, -1);
+    /** The same for a request whose attempts, which share its id, must not overlap. Needs feature level 14. */
+    public static final RunPlace SEQUENTIAL = new RunPlace(0, 1);
 
-    private static final int REPETITION_BITS = 20;
+    private static final int REPETITION_BITS = 10; // more would let the series of two senders collide
 
     /** Returns the first place of a new run. */
     public static RunPlace first(RandomGenerator random, boolean sameInstance) {

@@ -32,7 +32,8 @@ final class OrderedSender<T> implements PartitionSender<T> {
     this.host = host;
     this.partition = partition;
     this.requests = new OrderedRequests(host.vertx(), host.ticker(),
-        (name, payload, own) -> host.request(new BusRequest(name, payload, own), RunPlace.OWN_RUN), partition, options);
+        (name, payload, own) -> host.request(new BusRequest(name, payload, own), RunPlace.SEQUENTIAL), partition,
+        options);
     refuseId(options.getHeaders());
     this.writer = new OrderedWriter<>(CallerContext.of(host.vertx()), host.budget().writeQueues(),
         "the sender to partition " + partition, new Requests(), 1, Integer.MAX_VALUE);

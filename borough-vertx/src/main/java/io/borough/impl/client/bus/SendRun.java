@@ -32,8 +32,8 @@ final class SendRun<T> {
   private final Consumer<T> finished;
   private final Set<Attempt> unfinished = new LinkedHashSet<>(); // the bytes of the address's sends bound it
   private RunPlace last;
-  private boolean isGivenBack; // the run of the last place
-  private boolean hasLeavers; // likewise: open sends, for which a repetition must not wait
+  private boolean isRepeating; // from a break until a send succeeds, so that all sends of the broken run wait
+  private int leavers; // the open attempts that have left their run, and for which a repetition must not wait
   private int open; // of the unfinished attempts, as the next fields
   private long endedBytes;
   private long bytesFromBreak; // those of the ended attempts that will be repeated
@@ -73,8 +73,10 @@ final class SendRun<T> {
     void succeed(Deadline recentUntil) {
       recent = recentUntil;
       if (state == State.LEFT) {
+        leavers--;
         passOn(this);
       } else {
+        isRepeating = false;
         end(State.SUCCEEDED);
         bytesFromBreak += isBehindBreak() ? bytes : 0;
       }
@@ -98,7 +100,9 @@ final class SendRun<T> {
 
     /** Notes that the send has failed for good. The run forgets it. */
     void fail() {
-      if (state != State.LEFT) {
+      if (state == State.LEFT) {
+        leavers--;
+      } else {
         end(State.LEFT);
         unfinished.remove(this);
         endedBytes -= bytes;
@@ -157,9 +161,7 @@ final class SendRun<T> {
   Attempt begin(T send, long bytes) {
     assert !isBroken() || broken("a send joins a broken run, and would pass one that is to be repeated");
     if (unfinished.isEmpty()) {
-      last = isGivenBack && !hasLeavers ? last.repetition() : newRun.get();
-      isGivenBack = false;
-      hasLeavers = false;
+      last = isRepeating && leavers == 0 ? last.repetition() : newRun.get();
     } else {
       last = last.next();
     }
@@ -178,7 +180,7 @@ final class SendRun<T> {
       assert first != firstBreak || broken("a send is released behind one that is to be repeated");
       if (first.state == State.OPEN) {
         first.state = State.LEFT;
-        hasLeavers = true;
+        leavers++;
         open--;
       } else {
         finish(first);
@@ -205,7 +207,7 @@ final class SendRun<T> {
     assert unfinished.iterator().next() == firstBreak || broken("a run goes back beyond its first break");
     unfinished.forEach(attempt -> repeated.accept(attempt.send));
     unfinished.clear();
-    isGivenBack = true;
+    isRepeating = true;
     firstBreak = null;
     endedBytes = 0;
     bytesFromBreak = 0;

@@ -79,7 +79,7 @@ public final class RequestClient {
    *
    * @param callStack the partitions whose turns wait for the reply
    * @param origin the turn that sends the request, or null
-   * @param place in a run, whose sender repeats the request; {@link RunPlace#OWN_RUN}; or null for any other request
+   * @param place in a run, whose sender repeats the request; {@link RunPlace#SEQUENTIAL}; or else null
    */
   public Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> callStack,
       CallOrigin origin, RunPlace place) {
@@ -93,17 +93,16 @@ public final class RequestClient {
           "no node has actors for partition " + partition + ", and only actors answer reads; " + patterns.get()));
     }
     Payload sent = headed(payload == null ? Payload.of(null) : payload, options);
-    boolean hasOwnRun = RunPlace.OWN_RUN.equals(place);
-    RetryPolicy policy = policy(partition, options, hasOwnRun ? null : place);
+    boolean isSequential = RunPlace.SEQUENTIAL.equals(place);
+    RunPlace inRun = isSequential ? null : place;
+    RetryPolicy policy = policy(partition, options, inRun);
     long timeoutMs = Math.max(options.getTimeoutMs(), options.getIdleTimeoutMs());
     long longestMs = options.getIdleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : timeoutMs; // of a turn
     RequestSession.Numbered turn = policy == RetryPolicy.TURN && named.isEmpty() ? turns.begin(longestMs) : null;
     Buffer requestId = turn != null ? turn.id().toBuffer() : named.isEmpty() ? nextId() : Buffer.buffer(named);
-    RunPlace repeat = hasOwnRun ? null : place;
-    if (policy == RetryPolicy.IDEMPOTENT && !OfferedStreams.hasUpload(sent)) {
-      repeat = hasOwnRun ? RunPlace.first(router.ticker().environment().random(), false) : RunPlace.UNORDERED;
-    }
-    Sending sending = new Sending(partition, sent, requestId, turn, options, callStack, repeat, hasOwnRun);
+    RunPlace alone = isSequential ? place : RunPlace.UNORDERED;
+    RunPlace repeat = policy == RetryPolicy.IDEMPOTENT && !OfferedStreams.hasUpload(sent) ? alone : inRun;
+    Sending sending = new Sending(partition, sent, requestId, turn, options, callStack, repeat);
     if (origin == null) {
       return send(sending, policy, timeoutMs);
     }
@@ -173,19 +172,17 @@ public final class RequestClient {
     private final List<String> callStack;
     private final List<StreamDigest> digests;
     private final OfferedStreams offered; // null without streams
-    private final boolean hasOwnRun;
+    private final RunPlace repeat; // null unless a handler that a change of the leader interrupts is called again
     private final long idleMs;
     private final boolean moves; // the progress of an upload moves the deadline
-    private RunPlace repeat; // of the next attempt; null unless a handler that is interrupted is called again
     private IdleDeadline idle; // null without an idle timeout
     private PayloadParts encoded; // null when each attempt encodes the payload
     private PayloadStreams streams;
     private BusId receiver; // of the last attempt
 
     Sending(String partition, Payload payload, Buffer requestId, RequestSession.Numbered turn, RequestOptions options,
-        List<String> callStack, RunPlace repeat, boolean hasOwnRun) {
+        List<String> callStack, RunPlace repeat) {
       this.repeat = repeat;
-      this.hasOwnRun = hasOwnRun;
       this.turn = turn;
       this.read = options.isRead();
       this.principal = options.getPrincipal();
@@ -232,6 +229,7 @@ public final class RequestClient {
       if (moves) { // a node of an earlier version would keep to the first deadline
         Feature.IDLE_TIMEOUTS.require(router.routes().featureLevel());
       }
+      RunPlace place = placeAt(router.routes().featureLevel());
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
       PayloadParts parts = encoded == null ? streams.encode(payload) : encoded;
@@ -245,11 +243,17 @@ public final class RequestClient {
       LeaderHint leader = router.routes().leaderOf(shard);
       HandlerRequest request = new HandlerRequest(shard, partition, parts, requestId, named, true, callStack,
           leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen(), principal,
-          moves ? idleMs : 0, router.routes().featureLevel() < FeatureLevel.LEVEL_13 ? null : repeat);
-      if (hasOwnRun && repeat != null) {
-        repeat = repeat.repetition();
-      }
+          moves ? idleMs : 0, place);
       return read ? new ReadTurnRequest(request) : request;
+    }
+
+    /** Returns the next attempt's place. A first attempt has no other one to wait for. */
+    private RunPlace placeAt(int level) {
+      if (level < FeatureLevel.LEVEL_13) {
+        return null;
+      }
+      boolean mayWait = receiver != null && level >= FeatureLevel.LEVEL_14;
+      return RunPlace.SEQUENTIAL.equals(repeat) && !mayWait ? RunPlace.UNORDERED : repeat;
     }
 
     /** Decodes the reply. A reply that cannot be decoded still has streams, which are abandoned. */
