@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** The workloads of one run on their cluster, each with its own users. */
@@ -95,13 +96,15 @@ public final class Applications {
     next.start(choices.oneOf("restored nodes", List.of(1, 1, 1, 2, 3)));
     next.await(next.addClient().started());
     CalmPhase calm = new CalmPhase(next);
+    AtomicLong resumedMs = new AtomicLong();
     Map<Workload, Restored> restored = new LinkedHashMap<>();
     users.keySet().forEach(each -> restored.put(each,
-        new Restored(new Users(next, "restored " + each.name()), point.fromMs(), point.toMs())));
+        new Restored(new Users(next, "restored " + each.name()), point.fromMs(), point.toMs(), resumedMs::get)));
     restored.values().forEach(each -> each.users().calm());
     restored.forEach(Workload::verifyResting);
     cluster.world().trace().add("run", "the restored cluster is resumed");
     next.await(next.clients().get(0).call(node -> node.admin().resume()));
+    resumedMs.set(cluster.world().nowMs());
     restored.forEach(Workload::verifyResumed);
     calm.verify();
     calm.verifyNoMarks();

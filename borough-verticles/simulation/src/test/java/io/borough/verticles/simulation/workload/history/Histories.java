@@ -69,6 +69,11 @@ public final class Histories implements Workload {
     boolean isExpiry() {
       return steps.get(0).kind().equals("expire");
     }
+
+    /** Each timer's turn here puts a marker, so without one the leader has found the due timer gone. */
+    boolean isOfGoneTimers() {
+      return steps.stream().allMatch(step -> step.kind().equals("end-timer"));
+    }
   }
 
   @Override
@@ -209,7 +214,7 @@ public final class Histories implements Workload {
         required.add(revision);
       }
     });
-    List<Listed> listed = all.stream().filter(each -> !each.isExpiry()).toList();
+    List<Listed> listed = all.stream().filter(each -> !each.isExpiry() && !each.isOfGoneTimers()).toList();
     if (!listed.isEmpty()) {
       required.addAll(truth.subMap(listed.get(0).revision(), true,
           untilMs == UNKNOWN_MS ? Long.MAX_VALUE : listed.get(listed.size() - 1).revision(), true).keySet());

@@ -387,7 +387,7 @@ public final class Timers implements Workload {
 
   @Override
   public void verifyResumed(Restored restored) {
-    resumedMs = users.nowMs();
+    resumedMs = restored.resumedMs().getAsLong();
     drain(restored.users());
     restored.users().awaitIdle(LATE);
   }
