@@ -254,8 +254,11 @@ public final class Feeds implements Workload {
       boolean hasReopened = node.wasStopped() || metric(node.shards(), "borough.replicas.failed.total") > 0;
       long resumed = hasReopened ? gauge(node, "window.max.bytes") : 0; // from saved windows, which are not recorded
       assertThat(gauge(node, "window.bytes")).isBetween(0L, resumed + gauge(node, "recorded.bytes.total"));
-      assertThat(gauge(node, "polls.open")).isBetween(0L, 100L);
     }
+    // The polls of closed readers end within seconds. Each reader of another workload keeps one for each shard.
+    long mostPolls = Math.max(100, 20L * users.cluster().ring().shards().size());
+    users.eventually(() -> users.cluster().running().forEach(node ->
+        assertThat(gauge(node, "polls.open")).as("the polls that stay open").isBetween(0L, mostPolls)));
     Map<String, Instant> times = new HashMap<>();
     return closed.stream().mapToInt(each -> each.check(times)).sum() + " writes in " + closed.size() + " feeds";
   }
