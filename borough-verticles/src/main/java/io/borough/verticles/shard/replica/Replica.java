@@ -264,7 +264,7 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
   /** Names the failure of a worker's task on this replica's files, which may have been closed while the task waited. */
   public BoroughException failureOfTask(Throwable cause) {
     BoroughException failure = Failures.of(cause);
-    return failure.code() == ErrorCode.STORAGE_FAILED && isClosed()
+    return failure.code() == ErrorCode.STORAGE_FAILED && isClosed() && !log.hasFailed()
         ? ErrorCode.UNAVAILABLE.failure("the replica has stopped: " + Failures.messageOf(failure), failure) : failure;
   }
 
