@@ -8,6 +8,7 @@ import io.borough.verticles.simulation.workload.Users;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import java.util.stream.Stream;
 
 /** What the callers of this package's workloads share. */
@@ -25,7 +26,8 @@ final class Callers {
   /** Returns whether the end of a caller's node explains a failure. A node that has left serves until it stops. */
   static boolean hasGone(Users users, Borough node, Throwable cause) {
     boolean isStopped = Failures.of(cause).code() == ErrorCode.STOPPED
-        || cause instanceof ReplyException && cause.getMessage().startsWith("{\"code\":\"STOPPED\"");
+        || cause instanceof ReplyException reply && (reply.getMessage().startsWith("{\"code\":\"STOPPED\"")
+            || reply.failureType() == ReplyFailure.NO_HANDLERS); // the stop has closed the node's addresses
     return serving(users, node).allMatch(each -> isStopped && each.isAboutToStop());
   }
 
