@@ -22,6 +22,7 @@ public final class Disks {
 
   private final World world;
   private final Set<NodeId> refusing = new HashSet<>();
+  private final Set<String> failingShards = new HashSet<>(); // as patterns of their numbers
   private final Map<NodeId, List<Runnable>> hanging = new LinkedHashMap<>(); // with the tasks that wait
 
   Disks(World world) {
@@ -70,7 +71,14 @@ public final class Disks {
     }
   }
 
+  /** Returns whether a failure names the closed store of a shard whose replica a fault of a disk may have stopped. */
+  public boolean explains(ErrorCode code, String message) {
+    return code == ErrorCode.STORAGE_FAILED
+        && failingShards.stream().anyMatch(shards -> message.matches(".*the store of shard " + shards + " is closed"));
+  }
+
   private void expectFailures(String shards) {
+    failingShards.add(shards);
     world.expectError("Replicas: shard " + shards + ": this replica stops");
     world.expectError("PlacementVerticle: Shard " + shards + ": this node's replica is lost");
   }

@@ -31,7 +31,7 @@ class SeedSearchTest {
   private static final List<Long> FINDERS = List.of(30_105_000_023L, 30_105_000_121L, -30_105_000_155L,
       50_105_000_051L, -70_105_000_010L, -80_105_000_115L, 80_105_000_122L, 80_105_000_171L, 90_105_000_118L,
       100_105_000_011L, 100_105_000_239L, 100_105_000_494L, 110_105_000_012L, -130_105_000_050L, 140_105_000_103L,
-      150_106_000_148L);
+      150_106_000_148L, -150_106_000_335L);
 
   private static final int FIXED_SEEDS = 90;
   private static final int AIMED_SEEDS = 200;

@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -194,8 +195,8 @@ public final class Users {
     private final String name;
     private final int meanPauseMs;
     private final Action action;
-    private final List<ErrorCode> allowed;
     private final List<SimulatedNode> open = new ArrayList<>(); // once for each call
+    private Predicate<BoroughException> isAllowed;
     private int owed; // successes in the calm phase
     private Throwable lastFailure;
 
@@ -203,7 +204,7 @@ public final class Users {
       this.name = name;
       this.meanPauseMs = meanPauseMs;
       this.action = action;
-      this.allowed = allowed;
+      isAllowed = failure -> allowed.contains(failure.code());
       owed = Math.max(1, CALM_MS / meanPauseMs);
     }
 
@@ -214,6 +215,11 @@ public final class Users {
         call();
         scheduleNext();
       });
+    }
+
+    /** Allows further failures. */
+    public void allow(Predicate<BoroughException> further) {
+      isAllowed = isAllowed.or(further);
     }
 
     /** Adds calls to the next milliseconds. */
@@ -256,7 +262,7 @@ public final class Users {
     private void failed(SimulatedNode node, String call, Throwable cause) {
       lastFailure = cause;
       if (cause instanceof BoroughException failure && (failure instanceof UnavailableException
-          || EXPLAINED.contains(failure.code()) || allowed.contains(failure.code()))) {
+          || EXPLAINED.contains(failure.code()) || isAllowed.test(failure))) {
         world.trace().add(node.name(), call + " fails with " + failure.code());
       } else {
         world.fail(new AssertionError(call + " through " + node.name() + ": " + cause, cause));

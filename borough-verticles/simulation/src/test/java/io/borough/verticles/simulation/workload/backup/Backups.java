@@ -73,7 +73,7 @@ public final class Backups implements Workload {
     // Under dense faults few backups complete while messages flow.
     users.await(node -> backUp(node).compose(first -> backUp(node)));
     users.repeat("backup", choices.oneOf("the pause between backups", List.of(2_000, 4_000)),
-        (node, id) -> backUp(node), ErrorCode.BACKUP_FAILED);
+        (node, id) -> backUp(node)).allow(failure -> isExplained(failure.code(), failure.getMessage()));
     users.repeat("status", 700, (node, id) -> node.admin().backupStatus().map(this::check));
     users.repeat("list", 1_000, (node, id) -> list(node), ErrorCode.BACKUP_FAILED);
     if (options.getLogEveryMs() > 0 && choices.isOn("moments on request", 0.6)) {
@@ -107,6 +107,11 @@ public final class Backups implements Workload {
     });
   }
 
+  /** A backup fails with the code of a disk that has stopped a replica during its last attempt. */
+  private boolean isExplained(ErrorCode code, String message) {
+    return code == ErrorCode.BACKUP_FAILED || users.cluster().logs().disks().explains(code, message);
+  }
+
   private String check(BackupStatus status) {
     users.cluster().running().forEach(node -> BackupUpkeep.checkMetrics(node, false));
     assertThat(status.doneBytes()).isBetween(0L, status.running() == 0 ? 0 : status.totalBytes());
@@ -114,7 +119,7 @@ public final class Backups implements Workload {
       assertThat(status.completeTime()).isEqualTo(history.everBackups.get(status.complete()).info().time());
     }
     if (status.failure() != null) {
-      assertThat(status.failure().code()).isEqualTo(ErrorCode.BACKUP_FAILED);
+      assertThat(status.failure()).matches(failure -> isExplained(failure.code(), failure.message()), "explained");
     }
     return "complete " + status.complete() + ", running " + status.running();
   }
