@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /** The order in which the erasures and purges of a cluster begin and end, each by the first replica that applies it. */
 public final class ErasureOrder {
@@ -32,6 +33,12 @@ public final class ErasureOrder {
     Id.of(before).stream().filter(id -> !open.contains(id))
         .filter(id -> !id.drops() || store.arc() == null || store.arc().contains(id.partition()))
         .forEach(id -> ended.putIfAbsent(id, changes));
+  }
+
+  /** Returns the revisions of the erasures that have dropped a partition whose name lacks a prefix. */
+  public LongStream revisionsOutside(String prefix) {
+    return begun.keySet().stream().filter(id -> id.drops() && !id.partition().startsWith(prefix))
+        .mapToLong(Id::revision);
   }
 
   /** Checks that a view was purged, from beginning to end, within each complete erasure of one of its sources. */

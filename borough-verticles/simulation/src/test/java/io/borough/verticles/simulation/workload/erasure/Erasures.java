@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -226,7 +227,12 @@ public final class Erasures implements Workload {
   }
 
   private boolean mayForget() {
-    return customers.stream().mapToInt(each -> each.attempts).sum() > ErasureTable.maxKept();
+    return customers.stream().mapToInt(each -> each.attempts).sum() + otherErasures().count() > ErasureTable.maxKept();
+  }
+
+  /** Returns the revisions of the erasures of other workloads, which count against the same limit of a shard. */
+  private LongStream otherErasures() {
+    return users.cluster().logs().erasures().revisionsOutside(PREFIX);
   }
 
   /** Returns whether a list has shown all erasures of a customer that have begun before it. */
@@ -367,10 +373,11 @@ public final class Erasures implements Workload {
   private void checkForgotten(List<ErasureInfo> all) {
     long last = customers.stream().mapToLong(Customer::erasedAt).max().orElseThrow();
     int known = customers.stream().mapToInt(each -> each.revisions().size()).sum();
+    boolean mayLackLast = last == 0 || otherErasures().filter(each -> each > last).count() >= ErasureTable.maxKept();
     assertThat(all).as("the erasures that are remembered")
         .hasSizeGreaterThanOrEqualTo(Math.min(known, ErasureTable.maxKept()))
         .hasSizeLessThanOrEqualTo(ErasureTable.maxKept() * (users.cluster().ring().shards().size() - 1))
-        .matches(list -> last == 0 || list.stream().anyMatch(each -> each.revision() == last), "has the last");
+        .matches(list -> mayLackLast || list.stream().anyMatch(each -> each.revision() == last), "has the last");
   }
 
   /** Checks that the feed and the view have the entries that stay. */
