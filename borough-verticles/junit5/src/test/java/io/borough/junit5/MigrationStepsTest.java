@@ -51,6 +51,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Migrations of more rows than one step has. Each order is 1 before its migration. */
 @NodeTest
@@ -624,6 +626,36 @@ class MigrationStepsTest {
     });
 
     assertThat(rows("orders")).containsExactly(100L, 100L, 0L);
+  }
+
+  /** The second run is a trial of the next step, the third one of both, and the fourth a repetition of the first. */
+  @ParameterizedTest
+  @CsvSource({"hasty, 2", "stalled, 2", "stalled, 3", "stalled, 4"})
+  void aTrialThatExceedsItsTimeOnceDoublesNoMessage(String prefix, int stalledRun) {
+    name = prefix + "/run-" + stalledRun;
+    AtomicLong runs = new AtomicLong();
+    fill(2, (step, shop) -> {
+      ((StepRows) ((ReadableData) step.turn()).origin()).useFewRows(); // so the step cannot shrink
+      step.turn().send("office", Payload.of("migrated"));
+      return runs.incrementAndGet() == stalledRun ? NEVER.future().map(true) : shop.toCents(step);
+    });
+    call();
+
+    await(() -> borough.partition(name).outbox(null, 1).await().isEmpty() && RECEIVED.contains(name));
+    assertThat(RECEIVED).containsOnlyOnce(name);
+    assertThat(rows("orders")).containsExactly(100L, 100L);
+  }
+
+  @Test
+  void aMigrationEndsAlthoughTwoRowsAlwaysExceedItsTime() {
+    name = "stalled/two-rows";
+    fill(2, (step, shop) -> {
+      ((StepRows) ((ReadableData) step.turn()).origin()).useFewRows();
+      return shop.toCents(step).compose(done -> shop.sum > 1 ? NEVER.future().map(done) : Future.succeededFuture(done));
+    });
+    call();
+
+    assertThat(rows("orders")).containsExactly(100L, 100L);
   }
 
   @Test

@@ -54,7 +54,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
   private OldForms forms;
   private StepRows rows;
   private TurnData step;
-  private BoroughException smaller; // null unless the step or its check has turned out too large
+  private BoroughException again; // null unless the step is to be repeated, usually with fewer rows
   private Predicate<Mutation> omitted = write -> false;
   private StoredVersion.Origin origin; // what the check of the state leaves for the next step, or null
   private StoredVersion next; // null before the actor has succeeded
@@ -85,7 +85,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
 
   /** Runs the step, and again with fewer rows if it was too large. Without time for that, the caller tries again. */
   private Future<Void> attempt() {
-    smaller = null;
+    again = null;
     rows = new StepRows(troubles.sizes().of(partition));
     step = rows.serve(data.dated(data.ofTrigger(pipeline.leader(), Payload.of(null), rows, pipeline.pending())));
     Map<String, String> progress = new HashMap<>(begun);
@@ -93,13 +93,13 @@ final class MigrationTurn implements StepRehearsal.Actors {
       AtomicBoolean failed = new AtomicBoolean();
       return call.runTurn(own, step, () -> migrateChecked(own, progress).andThen(done -> failed.set(done.failed())))
           .recover(cause -> Future.failedFuture((step.isTooLarge() || isSlow(cause, failed.get())) && shrink() != null
-              ? smaller : cause));
+              ? again : cause));
     }).transform(done -> {
       step.end();
-      BoroughException failure = smaller != null ? smaller : step.abortOrFailureOf(done);
+      BoroughException failure = again != null ? again : step.abortOrFailureOf(done);
       return failure != null ? Future.failedFuture(failure) : check(done.result(), progress);
     });
-    return checked.recover(cause -> cause == smaller && pipeline.isKeptFor(call.request())
+    return checked.recover(cause -> cause == again && pipeline.isKeptFor(call.request())
         ? attempt() : Future.failedFuture(cause));
   }
 
@@ -161,7 +161,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
           origin = left;
           if (state.hasLeftRows()) {
             troubles.checked().keep(partition, pipeline.leader(), forms, lastKeys);
-            smaller = ErrorCode.UNAVAILABLE.failure(describe() + " goes on with the check of its rows");
+            again = ErrorCode.UNAVAILABLE.failure(describe() + " goes on with the check of its rows");
           }
           return ended;
         }));
@@ -182,13 +182,24 @@ final class MigrationTurn implements StepRehearsal.Actors {
         .transform(Future::succeededFuture)));
   }
 
+  /** A step that cannot have fewer rows is repeated once, since a pause of the node may have taken the run's time. */
   @Override
-  public BoroughException shrink() {
+  public BoroughException repetitionAfter(TurnData run, boolean isCutOff) {
+    if (!isCutOff && !run.isTooLarge()) {
+      return null;
+    } else if (shrink() == null && isCutOff && troubles.sizes().noteCutOff(partition)) {
+      again = ErrorCode.UNAVAILABLE.failure(describe() + " repeats a step, because a trial run took too long");
+    }
+    return again;
+  }
+
+  /** Returns the failure that repeats the step with fewer rows, or null when it cannot have fewer. */
+  private BoroughException shrink() {
     if (troubles.sizes().shrink(partition, rows.mostRows())) {
-      smaller = ErrorCode.UNAVAILABLE.failure(describe() + " goes on with fewer rows, because a step of "
+      again = ErrorCode.UNAVAILABLE.failure(describe() + " goes on with fewer rows, because a step of "
           + rows.mostRows() + " took too long or wrote too much");
     }
-    return smaller;
+    return again;
   }
 
   /** Proposes the write that ends the step and its pipeline. */
@@ -217,7 +228,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
       // A refusal is passed on only when this node still leads. Other failures end with its leadership.
       if (cause == refusal && !ReadableData.isMoved(cause) || cause.code() == ErrorCode.OVERLOADED) {
         troubles.unfinished(pipeline.leader().shard(), partition,
-            cause == smaller ? cause.getMessage() : describe() + " waits: " + cause.getMessage());
+            cause == again ? cause.getMessage() : describe() + " waits: " + cause.getMessage());
       }
       return cause;
     }

@@ -43,8 +43,12 @@ public final class StepRehearsal {
     /** Completes with what the actor has returned. Fails when there is too little time for the run. */
     Future<AsyncResult<Boolean>> migrate(TurnData turn, StepRows rows, Map<String, String> progress);
 
-    /** Returns the failure that repeats the step with fewer rows, or null when it cannot have fewer. */
-    BoroughException shrink();
+    /**
+     * Returns the failure that repeats the step, or null when the result of a run counts.
+     *
+     * @param isCutOff whether the run's time has ended it
+     */
+    BoroughException repetitionAfter(TurnData run, boolean isCutOff);
   }
 
   /**
@@ -105,9 +109,9 @@ public final class StepRehearsal {
     return actors.migrate(data, rows, progress).transform(done -> {
       data.end();
       BoroughException failure = data.abortOrFailureOf(done.succeeded() ? done.result() : done);
-      BoroughException smaller = done.failed() || data.isTooLarge() ? actors.shrink() : null;
-      if (smaller != null) {
-        throw smaller;
+      BoroughException again = actors.repetitionAfter(data, done.failed());
+      if (again != null) {
+        throw again;
       } else if (failure instanceof UnavailableException || failure instanceof UnknownOutcomeException) {
         throw failure; // says nothing about the migration
       }
@@ -119,8 +123,8 @@ public final class StepRehearsal {
 
   private Future<Predicate<Mutation>> judge(Run last, Run both) {
     List<Mutation> ahead = step.rows.writesAhead(step.writes);
-    if (!ahead.isEmpty() && (last.isCutOff || both.isCutOff)) { // the writes may be right, and must be checked
-      throw ErrorCode.UNAVAILABLE.failure("a rehearsal has not finished within its time, so the step is run again");
+    if (!ahead.isEmpty()) { // the writes may be right, and must be checked
+      List.of(last, both).forEach(StepRehearsal::inTime);
     }
     boolean comparable = both.ended && !both.rows.hasCalledOthers() && !last.rows.hasCalledOthers();
     for (Mutation write : ahead) {
@@ -161,15 +165,23 @@ public final class StepRehearsal {
     if (found.isEmpty() || repetitions == 0) {
       return Future.succeededFuture(found);
     }
-    return run(step.data, false, step.rows.repeated(), begun).compose(first -> lastAfter(first).compose(last ->
-        differences(twice, effectsOf(first, omitted, last)).compose(random -> {
+    return run(step.data, false, step.rows.repeated(), begun).compose(first -> lastAfter(inTime(first)).compose(last ->
+        differences(twice, effectsOf(first, omitted, inTime(last))).compose(random -> {
           found.keySet().removeAll(random.keySet());
           return found.isEmpty() ? Future.succeededFuture(random)
-              : asOne(first, last).compose(both -> differences(once, new StepEffects(both.writes, List.of())));
+              : asOne(first, last).compose(both -> differences(once, new StepEffects(inTime(both).writes, List.of())));
         }))).compose(random -> {
           found.keySet().removeAll(random.keySet());
           return withoutRandom(found, twice, once, omitted, repetitions - 1);
         });
+  }
+
+  /** Returns a run, or fails so that the step is repeated if the run's time has ended it. */
+  private static Run inTime(Run run) {
+    if (run.isCutOff) {
+      throw ErrorCode.UNAVAILABLE.failure("a rehearsal has not finished within its time, so the step is run again");
+    }
+    return run;
   }
 
   /** Fails if a difference that is not random is left when the step omits its needless messages and tasks. */

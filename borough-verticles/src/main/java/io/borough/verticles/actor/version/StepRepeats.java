@@ -115,10 +115,10 @@ public record StepRepeats(StepRehearsal.Actors actors, TurnData data, StepRows r
       } else if (failure instanceof UnavailableException || failure instanceof UnknownOutcomeException) {
         return Future.failedFuture(failure); // says nothing about the migration, so the step is repeated
       }
-      BoroughException smaller = done.failed() || trial.isTooLarge() ? actors.shrink() : null; // failed: out of time
+      BoroughException again = actors.repetitionAfter(trial, done.failed());
       List<Mutation> outgoing = failure != null || given.endsAtWalk() ? List.of()
           : StepEffects.without(StepRows.outgoingOf(trial), given.outgoingOfActions());
-      return smaller != null ? Future.failedFuture(smaller) : Future.succeededFuture(new Trial(outgoing, failure));
+      return again != null ? Future.failedFuture(again) : Future.succeededFuture(new Trial(outgoing, failure));
     });
   }
 

@@ -12,7 +12,7 @@ public final class StepSizes {
   static final int MAX_ROWS = 1_000;
 
   private static final int MAX_KEPT = 10_000;
-  private static final Size FIRST = new Size(0, MAX_ROWS);
+  private static final Size FIRST = new Size(0, MAX_ROWS, false);
 
   private final Map<String, Size> sizes = new ConcurrentHashMap<>();
 
@@ -20,19 +20,20 @@ public final class StepSizes {
    * The size of a step.
    *
    * @param formerSteps how many steps of the migration this node has run
+   * @param wasCutOff whether a trial run of this step has exceeded its time
    */
-  public record Size(int formerSteps, int rows) {}
+  public record Size(int formerSteps, int rows, boolean wasCutOff) {}
 
   /** Returns the size of a partition's next step. */
   public Size of(String partition) {
     int rows = Probes.limit("the rows of a migration's step", MAX_ROWS, 1);
-    return sizes.getOrDefault(partition, rows == MAX_ROWS ? FIRST : new Size(0, rows));
+    return sizes.getOrDefault(partition, rows == MAX_ROWS ? FIRST : new Size(0, rows, false));
   }
 
   /** Notes a step that has taken effect, and has not ended its migration. */
   public void stepped(String partition) {
     Size last = of(partition);
-    put(partition, new Size(last.formerSteps + 1, last.rows));
+    put(partition, new Size(last.formerSteps + 1, last.rows, false));
   }
 
   /** Makes the steps smaller than one of so many rows, which was too large. Returns false when that is impossible. */
@@ -41,8 +42,15 @@ public final class StepSizes {
       return false;
     }
     Probes.reached("a step of a migration is repeated with fewer rows");
-    put(partition, new Size(of(partition).formerSteps, Math.max(1, rows / 4)));
+    put(partition, new Size(of(partition).formerSteps, Math.max(1, rows / 4), false));
     return true;
+  }
+
+  /** Notes that a trial run of the next step has exceeded its time, and returns whether it is the step's first. */
+  public boolean noteCutOff(String partition) {
+    Size last = of(partition);
+    put(partition, new Size(last.formerSteps, last.rows, true));
+    return !last.wasCutOff;
   }
 
   /** Forgets a migration that has ended or failed. */
