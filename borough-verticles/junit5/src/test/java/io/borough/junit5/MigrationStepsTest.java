@@ -647,11 +647,13 @@ class MigrationStepsTest {
   }
 
   @Test
-  void aMigrationEndsAlthoughTwoRowsAlwaysExceedItsTime() {
-    name = "stalled/two-rows";
+  void aMigrationEndsAlthoughItsRehearsalNeverFinishes() {
+    name = "stalled/always";
+    AtomicLong runs = new AtomicLong();
     fill(2, (step, shop) -> {
       ((StepRows) ((ReadableData) step.turn()).origin()).useFewRows();
-      return shop.toCents(step).compose(done -> shop.sum > 1 ? NEVER.future().map(done) : Future.succeededFuture(done));
+      step.turn().send("office", Payload.of("migrated"));
+      return runs.incrementAndGet() % 4 == 0 ? NEVER.future().map(true) : shop.toCents(step);
     });
     call();
 

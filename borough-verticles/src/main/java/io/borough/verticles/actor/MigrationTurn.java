@@ -182,12 +182,12 @@ final class MigrationTurn implements StepRehearsal.Actors {
         .transform(Future::succeededFuture)));
   }
 
-  /** A step that cannot have fewer rows is repeated once, since a pause of the node may have taken the run's time. */
+  /** A step that cannot have fewer rows is repeated too: a pause or a caller's deadline may have cut the run off. */
   @Override
   public BoroughException repetitionAfter(TurnData run, boolean isCutOff) {
     if (!isCutOff && !run.isTooLarge()) {
       return null;
-    } else if (shrink() == null && isCutOff && troubles.sizes().noteCutOff(partition)) {
+    } else if (shrink() == null && isCutOff && troubles.sizes().repeat(partition)) {
       again = ErrorCode.UNAVAILABLE.failure(describe() + " repeats a step, because a trial run took too long");
     }
     return again;

@@ -123,8 +123,8 @@ public final class StepRehearsal {
 
   private Future<Predicate<Mutation>> judge(Run last, Run both) {
     List<Mutation> ahead = step.rows.writesAhead(step.writes);
-    if (!ahead.isEmpty()) { // the writes may be right, and must be checked
-      List.of(last, both).forEach(StepRehearsal::inTime);
+    if (!ahead.isEmpty() && (last.isCutOff || both.isCutOff)) { // the writes may be right, and must be checked
+      throw ErrorCode.UNAVAILABLE.failure("a rehearsal has not finished within its time, so the step is run again");
     }
     boolean comparable = both.ended && !both.rows.hasCalledOthers() && !last.rows.hasCalledOthers();
     for (Mutation write : ahead) {
@@ -165,23 +165,15 @@ public final class StepRehearsal {
     if (found.isEmpty() || repetitions == 0) {
       return Future.succeededFuture(found);
     }
-    return run(step.data, false, step.rows.repeated(), begun).compose(first -> lastAfter(inTime(first)).compose(last ->
-        differences(twice, effectsOf(first, omitted, inTime(last))).compose(random -> {
+    return run(step.data, false, step.rows.repeated(), begun).compose(first -> lastAfter(first).compose(last ->
+        differences(twice, effectsOf(first, omitted, last)).compose(random -> {
           found.keySet().removeAll(random.keySet());
           return found.isEmpty() ? Future.succeededFuture(random)
-              : asOne(first, last).compose(both -> differences(once, new StepEffects(inTime(both).writes, List.of())));
+              : asOne(first, last).compose(both -> differences(once, new StepEffects(both.writes, List.of())));
         }))).compose(random -> {
           found.keySet().removeAll(random.keySet());
           return withoutRandom(found, twice, once, omitted, repetitions - 1);
         });
-  }
-
-  /** Returns a run, or fails so that the step is repeated if the run's time has ended it. */
-  private static Run inTime(Run run) {
-    if (run.isCutOff) {
-      throw ErrorCode.UNAVAILABLE.failure("a rehearsal has not finished within its time, so the step is run again");
-    }
-    return run;
   }
 
   /** Fails if a difference that is not random is left when the step omits its needless messages and tasks. */

@@ -12,7 +12,8 @@ public final class StepSizes {
   static final int MAX_ROWS = 1_000;
 
   private static final int MAX_KEPT = 10_000;
-  private static final Size FIRST = new Size(0, MAX_ROWS, false);
+  private static final int MAX_REPETITIONS = 3; // a trial that never finishes must not keep its migration from ending
+  private static final Size FIRST = new Size(0, MAX_ROWS, 0);
 
   private final Map<String, Size> sizes = new ConcurrentHashMap<>();
 
@@ -20,20 +21,20 @@ public final class StepSizes {
    * The size of a step.
    *
    * @param formerSteps how many steps of the migration this node has run
-   * @param wasCutOff whether a trial run of this step has exceeded its time
+   * @param repetitions how often this step was repeated because a trial run had exceeded its time
    */
-  public record Size(int formerSteps, int rows, boolean wasCutOff) {}
+  public record Size(int formerSteps, int rows, int repetitions) {}
 
   /** Returns the size of a partition's next step. */
   public Size of(String partition) {
     int rows = Probes.limit("the rows of a migration's step", MAX_ROWS, 1);
-    return sizes.getOrDefault(partition, rows == MAX_ROWS ? FIRST : new Size(0, rows, false));
+    return sizes.getOrDefault(partition, rows == MAX_ROWS ? FIRST : new Size(0, rows, 0));
   }
 
   /** Notes a step that has taken effect, and has not ended its migration. */
   public void stepped(String partition) {
     Size last = of(partition);
-    put(partition, new Size(last.formerSteps + 1, last.rows, false));
+    put(partition, new Size(last.formerSteps + 1, last.rows, 0));
   }
 
   /** Makes the steps smaller than one of so many rows, which was too large. Returns false when that is impossible. */
@@ -42,15 +43,18 @@ public final class StepSizes {
       return false;
     }
     Probes.reached("a step of a migration is repeated with fewer rows");
-    put(partition, new Size(of(partition).formerSteps, Math.max(1, rows / 4), false));
+    put(partition, new Size(of(partition).formerSteps, Math.max(1, rows / 4), 0));
     return true;
   }
 
-  /** Notes that a trial run of the next step has exceeded its time, and returns whether it is the step's first. */
-  public boolean noteCutOff(String partition) {
+  /** Counts a repetition of the next step with the same rows. Returns false when the step has had them all. */
+  public boolean repeat(String partition) {
     Size last = of(partition);
-    put(partition, new Size(last.formerSteps, last.rows, true));
-    return !last.wasCutOff;
+    if (last.repetitions == MAX_REPETITIONS) {
+      return false;
+    }
+    put(partition, new Size(last.formerSteps, last.rows, last.repetitions + 1));
+    return true;
   }
 
   /** Forgets a migration that has ended or failed. */

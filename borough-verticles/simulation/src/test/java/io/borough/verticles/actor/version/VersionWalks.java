@@ -89,7 +89,7 @@ public final class VersionWalks {
       assertThat(List.of(troubles.failedPartitions().count() > 0, troubles.refusedPartitions().count() > 0,
           troubles.sizes().of("p"), troubles.checked().of("p", leader, OldForms.NONE)))
           .as("a migration after %s", events).isEqualTo(List.of(reported != null && reported != Event.REFUSED,
-              reported == Event.REFUSED, new StepSizes.Size(steps, rows, false), checked));
+              reported == Event.REFUSED, new StepSizes.Size(steps, rows, 0), checked));
       assertThat(List.of(troubles.checked().of("p", leader, null),
           troubles.checked().of("p", new LeaderHint(leader.shard(), Ids.nodeId("n1"), 2), OldForms.NONE)))
           .as("the rows that other code or another term has checked").allMatch(Map::isEmpty);
