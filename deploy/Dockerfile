@@ -4,7 +4,7 @@
 #   docker build -t borough:0.1.0-SNAPSHOT -f deploy/Dockerfile borough-verticles/target/borough
 #
 # The root file system may be read-only; only /data is written.
-FROM eclipse-temurin:21-jre
+FROM eclipse-temurin:25-jre
 
 COPY . /opt/borough
 # The class archive, with which a node starts in half the time, counts for this Java and these very files.
