@@ -1,4 +1,4 @@
-// Borough's client for browsers and Node.js 20: it calls services, and follows their streams and the feeds of changes.
+// Borough's client for browsers and Node.js 26: it calls services, and follows their streams and the feeds of changes.
 // It is one file without dependencies, so that it can be served, installed or copied. See docs/guide/browser.md.
 // Its source is examples/typescript/borough.ts, of which `npm run build` makes borough.js and borough.d.ts.
 
@@ -154,7 +154,7 @@ const preferredGateways = new WeakMap<readonly string[], number>();
 /** What the attempt or stream behind an error has met. It tells a follower whether to ask again. */
 const failures = new WeakMap<BoroughError, Failure>();
 
-/** What Node.js 20.16 or newer has met while it connected. The same codes can also follow a request. */
+/** What Node.js has met while it connected. The same codes can also follow a request. */
 const connectErrors = new WeakSet<object>();
 (globalThis as unknown as NodeGlobals).process?.getBuiltinModule?.('node:diagnostics_channel')
   ?.subscribe('undici:client:connectError', ({ error }) => connectErrors.add(Object(error)));
@@ -1227,7 +1227,7 @@ function encode(value: unknown, where: string, depth: number): string {
   return `{${fields.join(',')}}`;
 }
 
-/** Reads JSON. A number that would change becomes a string, and a problem. Node.js 20 shows a reviver no digits. */
+/** Reads JSON. A number that would change becomes a string, and a problem. Old browsers show a reviver no digits. */
 function decode(text: string, bigints = false): { value: unknown; problem: string | undefined } {
   let problem: string | undefined;
   let mark: string | undefined; // begins the strings that stand for bigints; random, so that no other string has it

@@ -1,4 +1,4 @@
-// Borough's client for browsers and Node.js 20: it calls services, and follows their streams and the feeds of changes.
+// Borough's client for browsers and Node.js 26: it calls services, and follows their streams and the feeds of changes.
 // It is one file without dependencies, so that it can be served, installed or copied. See docs/guide/browser.md.
 // Its source is examples/typescript/borough.ts, of which `npm run build` makes borough.js and borough.d.ts.
 /** The failure of a call or of its stream. */
@@ -40,7 +40,7 @@ const PROTOCOL_ERROR = /^ERR_SSL_(?!.*(INTERNAL_ERROR|EOF|BAD_RECORD_MAC))/;
 const preferredGateways = new WeakMap();
 /** What the attempt or stream behind an error has met. It tells a follower whether to ask again. */
 const failures = new WeakMap();
-/** What Node.js 20.16 or newer has met while it connected. The same codes can also follow a request. */
+/** What Node.js has met while it connected. The same codes can also follow a request. */
 const connectErrors = new WeakSet();
 globalThis.process?.getBuiltinModule?.('node:diagnostics_channel')
     ?.subscribe('undici:client:connectError', ({ error }) => connectErrors.add(Object(error)));
@@ -900,7 +900,7 @@ function encode(value, where, depth) {
         .map(([name, each]) => `${JSON.stringify(name)}:${encode(each, `${where}.${name}`, depth + 1)}`);
     return `{${fields.join(',')}}`;
 }
-/** Reads JSON. A number that would change becomes a string, and a problem. Node.js 20 shows a reviver no digits. */
+/** Reads JSON. A number that would change becomes a string, and a problem. Old browsers show a reviver no digits. */
 function decode(text, bigints = false) {
     let problem;
     let mark; // begins the strings that stand for bigints; random, so that no other string has it

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Marks a test class that uses a {@link NodeProject}. Without Node.js 20 and the packages the class is skipped, and one
+ * Marks a test class that uses a {@link NodeProject}. Without Node.js 26 and the packages the class is skipped, and one
  * line says so. With {@code -Dborough.requireNode=true} the class fails instead.
  */
 @Target(ElementType.TYPE)

@@ -43,7 +43,7 @@ final class NodeProject {
   /** Returns what has to be installed first. */
   static Optional<String> missing() {
     if (!hasNode()) {
-      return Optional.of("Node.js 20 or newer as \"" + NODE + "\"");
+      return Optional.of("Node.js 26 or newer as \"" + NODE + "\"");
     }
     return Files.exists(GENERATOR) && Files.exists(COMPILER) ? Optional.empty()
         : Optional.of("packages: run \"npm --prefix examples/typescript ci\"");
@@ -51,7 +51,7 @@ final class NodeProject {
 
   private static boolean hasNode() {
     try {
-      return new ProcessBuilder(NODE, "-e", "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)").start()
+      return new ProcessBuilder(NODE, "-e", "process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)").start()
           .onExit().join().exitValue() == 0;
     } catch (IOException e) {
       return false;
