@@ -30,10 +30,10 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Stands in every jar instead of the time of the build, so that two builds of one commit are the same bytes. -->
-    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
     <!-- The distribution, which borough-tools assembles and the examples start. -->
     <borough.home>${borough.home.parent}/borough</borough.home>
     <borough.home.parent>${maven.multiModuleProjectDirectory}/borough-verticles/target</borough.home.parent>
@@ -61,14 +61,15 @@
     <rocksdb.version>11.14.0</rocksdb.version>
     <!-- The console's charts. The gateway reads this version from the webjar. -->
     <uplot.version>1.6.30</uplot.version>
-    <awssdk.version>2.61.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <slf4j.version>2.0.20</slf4j.version>
 
     <!-- What a JVM that runs a node is given: here only. The launcher is filled in from it, and tests that fork a node
          find it, with single blanks between, in the system property borough.jvmFlags. -->
-    <borough.jvmFlags>${flags.access} ${flags.management} ${flags.threads} ${flags.output}</borough.jvmFlags>
+    <borough.jvmFlags>${flags.access} ${flags.management} ${flags.runtime}</borough.jvmFlags>
+    <flags.runtime>${flags.threads} ${flags.output} ${flags.libraries}</flags.runtime>
     <!-- Hazelcast asks for these; it warns and is slower without them. -->
     <flags.access>--add-modules=java.se ${flags.access.internal} ${flags.access.lang} ${flags.access.nio}</flags.access>
     <flags.access.internal>--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</flags.access.internal>
@@ -88,11 +89,10 @@
     <flags.logging>-D${flags.logging.vertx} -Dhazelcast.logging.type=slf4j</flags.logging>
     <flags.logging.vertx>vertx.logger-delegate-factory-class-name=${flags.logging.factory}</flags.logging.vertx>
     <flags.logging.factory>io.vertx.core.logging.SLF4JLogDelegateFactory</flags.logging.factory>
-    <!-- Java 24 and newer warn of native code (RocksDB) and of Unsafe (Netty, JCTools); 17 lacks the second flag. -->
-    <borough.jvmFlags.java24>${flags.native} ${flags.unsafe}</borough.jvmFlags.java24>
+    <!-- Otherwise Java warns of native code (RocksDB) and of Unsafe (Netty, JCTools). -->
+    <flags.libraries>${flags.native} ${flags.unsafe}</flags.libraries>
     <flags.native>--enable-native-access=ALL-UNNAMED</flags.native>
     <flags.unsafe>--sun-misc-unsafe-memory-access=allow</flags.unsafe>
-    <borough.jvmFlags.thisJava/>
     <!-- The first of three tiers: -Pcluster adds the other tests of nodes and processes, -Pfaults the long ones. -->
     <tests.tags>unit | smoke</tests.tags>
     <tests.excludedTags>second-tier | long</tests.excludedTags>
@@ -126,15 +126,14 @@
     <mutiny.version>3.3.2</mutiny.version>
     <archunit.version>1.5.1</archunit.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
-    <s3proxy.version>3.3.0</s3proxy.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
     <!-- Its jar has 100 MB, which a build that runs no test against it does not download. -->
     <s3proxy.skip>true</s3proxy.skip>
     <!-- The same holds for the other logging backends and versions of libraries, on which tests start processes. -->
     <otherLibraries.skip>true</otherLibraries.skip>
     <selenium.version>4.55.0</selenium.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <!-- The last that runs on Java 17. -->
-    <checkstyle.version>12.3.1</checkstyle.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
     <jacoco.version>0.8.16</jacoco.version>
     <logback.version>1.6.10</logback.version>
     <log4j.version>2.26.1</log4j.version>
@@ -157,7 +156,7 @@
         <artifactId>vertx-core</artifactId>
         <version>${vertx.version}</version>
         <exclusions>
-          <!-- Asked for only when the build runs on Java 21 or newer: the class path would depend on who builds. -->
+          <!-- Borough and its users' codecs use Jackson 2. -->
           <exclusion>
             <groupId>tools.jackson.core</groupId>
             <artifactId>*</artifactId>
@@ -527,7 +526,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version> <!-- the last that runs on Maven 3.8 -->
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
@@ -535,17 +534,17 @@
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version> <!-- the last that runs on Maven 3.8 -->
+          <version>1.10.2</version>
         </plugin>
 
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version> <!-- the last that runs on Maven 3.8 -->
+          <version>3.8.0</version>
           <executions>
             <execution>
               <id>build-rules</id>
@@ -555,10 +554,10 @@
               <configuration>
                 <rules>
                   <requireJavaVersion>
-                    <version>[17,)</version>
+                    <version>[25,)</version>
                   </requireJavaVersion>
                   <requireMavenVersion>
-                    <version>[3.8,)</version>
+                    <version>[3.10,)</version>
                   </requireMavenVersion>
                   <dependencyConvergence/>
                   <requireUpperBoundDeps/>
@@ -600,9 +599,9 @@
 
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version> <!-- the last that runs on Maven 3.8 -->
+          <version>3.7.0</version>
           <configuration>
-            <argLine>${borough.jvmFlags} ${borough.jvmFlags.thisJava} ${tests.jvmFlags} -Xmx1g</argLine>
+            <argLine>${borough.jvmFlags} ${tests.jvmFlags} -Xmx1g</argLine>
             <forkCount>${tests.forks}</forkCount>
             <reuseForks>true</reuseForks>
             <runOrder>alphabetical</runOrder> <!-- the longest classes are in the middle, and the JVMs end together -->
@@ -616,7 +615,7 @@
             <groups>${tests.tags}</groups>
             <excludedGroups>${tests.excludedTags}</excludedGroups>
             <systemPropertyVariables>
-              <borough.jvmFlags>${borough.jvmFlags} ${borough.jvmFlags.thisJava}</borough.jvmFlags>
+              <borough.jvmFlags>${borough.jvmFlags}</borough.jvmFlags>
               <borough.test.seed>${borough.test.seed}</borough.test.seed>
               <borough.skipClassArchive>${classArchive.skip}</borough.skipClassArchive>
               <borough.testLogs>${project.build.directory}/test-logs</borough.testLogs>
@@ -761,15 +760,6 @@
           </plugins>
         </pluginManagement>
       </build>
-    </profile>
-    <profile>
-      <id>java24</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <borough.jvmFlags.thisJava>${borough.jvmFlags.java24}</borough.jvmFlags.thisJava>
-      </properties>
     </profile>
     <profile>
       <id>without-tests</id>

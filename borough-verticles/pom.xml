@@ -300,7 +300,7 @@
         <!-- For JMH's command line, such as: RocksStore -f 3 -prof gc -->
         <jmh.args/>
         <jmh.main>org.openjdk.jmh.Main -foe true</jmh.main>
-        <jmh.flags>${borough.jvmFlags} ${borough.jvmFlags.thisJava} ${jmh.logging}</jmh.flags>
+        <jmh.flags>${borough.jvmFlags} ${jmh.logging}</jmh.flags>
         <jmh.logging>-Dorg.slf4j.simpleLogger.defaultLogLevel=error</jmh.logging>
         <jmh.classpath>${jmh.folder}/classes${path.separator}%classpath</jmh.classpath>
       </properties>

@@ -17,7 +17,7 @@
     <module.name>io.borough.examples</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <demo.flags>${borough.jvmFlags} ${borough.jvmFlags.thisJava} ${demo.logging} ${demo.home} ${demo.modes}</demo.flags>
+    <demo.flags>${borough.jvmFlags} ${demo.logging} ${demo.home} ${demo.modes}</demo.flags>
     <!-- The example says itself what goes wrong; its libraries warn of every connection to the node that it kills. -->
     <demo.logging>-Dorg.slf4j.simpleLogger.defaultLogLevel=off</demo.logging>
     <demo.main>io.borough.examples.cluster.Main</demo.main>

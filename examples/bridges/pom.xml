@@ -133,7 +133,7 @@
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
                   <commandlineArgs>
-                    ${borough.jvmFlags} ${borough.jvmFlags.thisJava} -Dorg.slf4j.simpleLogger.defaultLogLevel=off
+                    ${borough.jvmFlags} -Dorg.slf4j.simpleLogger.defaultLogLevel=off
                     -classpath %classpath io.borough.examples.bridges.Demo
                   </commandlineArgs>
                 </configuration>

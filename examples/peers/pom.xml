@@ -22,7 +22,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Nobody depends on these: they are run from where they are built. -->
     <maven.install.skip>true</maven.install.skip>
@@ -31,7 +31,7 @@
     <borough.version>0.1.0-SNAPSHOT</borough.version>
     <!-- The peers are the versions that docs/reference/performance.md has measured. -->
     <rheakv.version>1.3.15</rheakv.version>
-    <pekko.version>1.7.0</pekko.version>
+    <pekko.version>1.7.1</pekko.version>
     <pekko.jdbc.version>1.1.1</pekko.jdbc.version>
     <dbos.version>1.1.0-m6</dbos.version>
     <!-- The one that DBOS comes with. -->
@@ -114,7 +114,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -131,7 +131,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
       </plugins>
     </pluginManagement>

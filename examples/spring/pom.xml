@@ -15,7 +15,7 @@
   <version>1.0.0-SNAPSHOT</version>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <borough.version>0.1.0-SNAPSHOT</borough.version>
   </properties>
 

@@ -8,7 +8,7 @@
   <version>1.0.0-SNAPSHOT</version>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Callers on the event bus name a service's arguments. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -19,8 +19,9 @@
     <natives>*</natives>
     <!-- These flags shorten the start of a node, in tests and in "mvn compile exec:exec". -->
     <flags.quick>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dio.netty.jfr.enabled=false</flags.quick>
-    <argLine>${flags.quick} ${flags.java24}</argLine>
-    <flags.java24/>
+    <!-- Otherwise Java warns of RocksDB's native code and of Netty's use of Unsafe. -->
+    <flags.quiet>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</flags.quiet>
+    <argLine>${flags.quick} ${flags.quiet}</argLine>
 
     <borough.version>0.1.0-SNAPSHOT</borough.version>
     <vertx.version>5.2.3</vertx.version>
@@ -128,7 +129,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -220,14 +221,14 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>default-cli</id> <!-- "mvn compile exec:exec" runs one node from target/classes -->
             <configuration>
               <executable>${java.home}/bin/java</executable>
               <commandlineArgs>
-                ${flags.quick} ${flags.java24} -Dhttp.port=${http.port} -cp %classpath ${main.class} ${main.verticle}
+                ${flags.quick} ${flags.quiet} -Dhttp.port=${http.port} -cp %classpath ${main.class} ${main.verticle}
                 --conf conf/config.json
               </commandlineArgs>
               <inheritIo>true</inheritIo>
@@ -265,16 +266,6 @@
           <scope>runtime</scope>
         </dependency>
       </dependencies>
-    </profile>
-    <profile>
-      <!-- Java 24 and newer warn of RocksDB's native code and of Netty's use of Unsafe. -->
-      <id>java24</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <flags.java24>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</flags.java24>
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -85,13 +85,13 @@ public abstract class ServiceActor extends PartitionActor {
    * Returns the threading model in which to deploy an actor by its class alone.
    *
    * @param actor the actor's class
-   * @return {@code VIRTUAL_THREAD} when a method of its {@link #serviceOf interface} returns no future and this Java
-   *     has virtual threads, because the method may await; otherwise {@code EVENT_LOOP}
+   * @return {@code VIRTUAL_THREAD} when a method of its {@link #serviceOf interface} returns no future, because the
+   *     method may await; otherwise {@code EVENT_LOOP}
    * @throws RejectedException as {@link #serviceOf} does
    */
   public static ThreadingModel threadingModelOf(Class<? extends ServiceActor> actor) {
     boolean mayAwait = ActorClasses.checkedServiceOf(actor).hasPlainResults();
-    return mayAwait && Runtime.version().feature() >= 21 ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.EVENT_LOOP;
+    return mayAwait ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.EVENT_LOOP;
   }
 
   /**

@@ -23,8 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -224,7 +222,6 @@ class ChannelTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void virtualThreadsOfOneContextAwaitBothEnds(Vertx vertx) {
     await(vertx.deployVerticle(context -> {
       context.runOnContext(now -> {

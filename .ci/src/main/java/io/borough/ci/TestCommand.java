@@ -89,8 +89,7 @@ final class TestCommand {
 
   /** Returns the command of a JVM with the flags and the properties that Surefire gives to tests. */
   private List<String> java(Path module) {
-    String nodeFlags = build.property("borough.jvmFlags")
-        + (Runtime.version().feature() < 24 ? "" : " " + build.property("borough.jvmFlags.java24"));
+    String nodeFlags = build.property("borough.jvmFlags");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     if (!module.endsWith("junit5")) { // the test kit is tested as applications run it

@@ -99,9 +99,9 @@ class BoroughVerticleTest {
   @Test
   void deploymentsShareOneNodeThatStopsWithTheLastAndComesBackToItsDataAndHandlers(Vertx vertx) {
     BoroughOptions options = options(folder.resolve("shared"));
-    ThreadingModel blocking = Runtime.version().feature() >= 21 ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.WORKER;
     Future<String> first = vertx.deployVerticle(() -> new BoroughVerticle(options),
-        new DeploymentOptions().setInstances(2).setThreadingModel(blocking).setWorkerPoolName("own"));
+        new DeploymentOptions().setInstances(2).setThreadingModel(ThreadingModel.VIRTUAL_THREAD)
+            .setWorkerPoolName("own"));
     String handler = await(vertx.deployVerticle(new Slow())); // while the node starts
     await(first);
     BoroughVerticle verticle = new BoroughVerticle(options);

@@ -38,7 +38,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -105,7 +104,6 @@ class DeployedHandlersTest {
   @ParameterizedTest
   @EnumSource(names = {"EVENT_LOOP", "WORKER", "VIRTUAL_THREAD"})
   void everyInstanceServesInItsThreadingModelUntilItIsUndeployed(ThreadingModel model, Vertx vertx) {
-    Assumptions.assumeTrue(model != ThreadingModel.VIRTUAL_THREAD || Runtime.version().feature() >= 21);
     String id = await(vertx.deployVerticle(() -> new Named(model + "/*"),
         new DeploymentOptions().setInstances(3).setThreadingModel(model)));
     Set<String> answers = new HashSet<>();
@@ -121,7 +119,6 @@ class DeployedHandlersTest {
   @ParameterizedTest
   @EnumSource(names = {"EVENT_LOOP", "WORKER", "VIRTUAL_THREAD"})
   void aFunctionAnswersBatchesInItsHandlersThreadingModelAndOneAtATime(ThreadingModel model, Vertx vertx) {
-    Assumptions.assumeTrue(model != ThreadingModel.VIRTUAL_THREAD || Runtime.version().feature() >= 21);
     List<Long> stored = new CopyOnWriteArrayList<>();
     Set<ThreadingModel> models = ConcurrentHashMap.newKeySet();
     await(vertx.deployVerticle(() -> new RequestVerticle("log-" + model + "/*") {

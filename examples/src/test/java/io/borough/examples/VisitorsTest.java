@@ -55,8 +55,8 @@ class VisitorsTest {
         .redirectOutput(out.toFile()).redirectError(err.toFile());
     builder.environment().merge("PATH", Path.of(System.getProperty("java.home"), "bin").toString(),
         (path, java) -> java + File.pathSeparator + path);
-    builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1" + (Runtime.version().feature() < 24 ? ""
-        : " --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"));
+    builder.environment().put("JDK_JAVA_OPTIONS",
+        "-XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow");
     Process process = builder.start();
     try {
       assertThat(process.waitFor(3, TimeUnit.MINUTES)).as("the process has ended").isTrue();

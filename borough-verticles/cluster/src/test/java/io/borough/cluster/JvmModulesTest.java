@@ -69,7 +69,7 @@ class JvmModulesTest {
       node.stop().await();
     }
 
-    /** Opens the strands on other threads than virtual ones, which Java 17 lacks. */
+    /** Opens the strands on the common pool's threads. */
     private static void reachIntoVertx() throws ReflectiveOperationException {
       Vertx vertx = Vertx.vertx();
       Method open = Strands.class.getDeclaredMethod("open", Context.class, Executor.class, long.class);

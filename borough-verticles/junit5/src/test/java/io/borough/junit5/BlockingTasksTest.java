@@ -36,8 +36,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -190,7 +188,7 @@ class BlockingTasksTest {
       Thread thread = Thread.currentThread();
       return List.of(task.principal().name(), thread.getName(), thread == creator,
           thread.getContextClassLoader() == LOADER,
-          thread.toString().startsWith("Virtual") == Runtime.version().feature() >= 24,
+          thread.isVirtual(),
           node.service(Ledger.class, "ledger/untouched").count().await()).toString();
     }
 
@@ -375,7 +373,6 @@ class BlockingTasksTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void aBlockedMessageOrTimerDelaysNoOtherActorAndCountsOnceAfterAHandOver(Borough borough, BoroughCluster cluster) {
     borough.service(Porter.class, "porter/timer").holdLater();
     begin(borough, "ledger/sender", turn -> turn.send(Porter.class, "porter/message", Porter::hold));

@@ -165,7 +165,7 @@ public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQu
   @Override
   public synchronized List<CommandResult> apply(long term, long index, byte[] entry) {
     checkUsable();
-    applierThread = Thread.currentThread().getId();
+    applierThread = Thread.currentThread().threadId();
     boolean done = false;
     try {
       if (memory().applied().covers(shard, term, index)) { // replayed after a restart

@@ -38,8 +38,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -47,7 +45,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An actor on a virtual thread that awaits a future for ever does not hold up its partition. */
 @UnitTest
-@EnabledForJreRange(min = JRE.JAVA_21)
 @ExtendWith(VertxExtension.class)
 @ParameterizedClass
 @ValueSource(booleans = {false, true})

@@ -28,15 +28,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code concurrentWhenBlocked}, an actor that blocks holds up no other partition, and its own not for ever. */
 @UnitTest
-@EnabledForJreRange(min = JRE.JAVA_21)
 @ExtendWith(VertxExtension.class)
 class BlockedActorsTest {
   private static final long SHORT_MS = 1_000;

@@ -51,8 +51,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The bounds of {@link ActorOptions}, and what a turn may ask of its {@link Turn}. */
@@ -268,7 +266,6 @@ class TurnRulesTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void anActorOnAVirtualThreadMayAwait(Vertx vertx) {
     node = new ActorNode(vertx, () -> new PartitionActor() {
       @Override

@@ -171,7 +171,7 @@ class OwnVertxTest {
   }
 
   private static boolean waitsFor(Object monitor, Thread thread) {
-    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
     return info != null && info.getThreadState() == Thread.State.BLOCKED
         && info.getLockInfo().getIdentityHashCode() == System.identityHashCode(monitor);
   }

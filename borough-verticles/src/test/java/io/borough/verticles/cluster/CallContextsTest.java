@@ -99,8 +99,7 @@ class CallContextsTest {
 
   static Stream<Named<ActorOptions>> threadingModels() {
     return Stream.of(on("loop", ThreadingModel.EVENT_LOOP, false), on("worker", ThreadingModel.WORKER, false),
-            on("virtual", ThreadingModel.VIRTUAL_THREAD, false), on("strands", ThreadingModel.VIRTUAL_THREAD, true))
-        .limit(Runtime.version().feature() < 21 ? 2 : 4);
+        on("virtual", ThreadingModel.VIRTUAL_THREAD, false), on("strands", ThreadingModel.VIRTUAL_THREAD, true));
   }
 
   private static Named<ActorOptions> on(String name, ThreadingModel model, boolean strands) {

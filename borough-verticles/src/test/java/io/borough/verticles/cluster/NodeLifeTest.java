@@ -51,8 +51,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -331,7 +329,6 @@ class NodeLifeTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void aHandlerMayBlockOnAVirtualThread() {
     Borough node = Borough.create(first, options("virtual").setClusterName("virtual"));
     await(node.start());

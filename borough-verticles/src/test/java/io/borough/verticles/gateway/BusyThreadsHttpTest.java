@@ -111,7 +111,7 @@ class BusyThreadsHttpTest {
     await(node.deployActor("cart/*", () -> new PartitionActor() {
       @Override
       public Future<Payload> turn(Turn turn) {
-        ofActors.set(Thread.currentThread().getId());
+        ofActors.set(Thread.currentThread().threadId());
         return Future.succeededFuture(BODY);
       }
     }, new ActorOptions()));

@@ -65,7 +65,7 @@ class ThreadSharesTest {
 
   @Test
   void aReadingOfTheSystemHasTheThreadsThatLive() {
-    long own = Thread.currentThread().getId();
+    long own = Thread.currentThread().threadId();
 
     ProcessorTimes read = ProcessorTimes.read(Set.of(own, Long.MAX_VALUE));
 

@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -85,24 +84,9 @@ public interface Environment {
     return pool;
   }
 
-  /**
-   * Returns threads for the application's blocking code, of which the caller uses at most this many at once. They are
-   * virtual from Java 24 on. On Java 21 to 23, a virtual thread that blocks within {@code synchronized}, as many JDBC
-   * drivers do, would hold one of the few carrier threads that the turns on virtual threads need.
-   */
+  /** Returns virtual threads for the application's blocking code, of which the caller uses at most this many. */
   default ExecutorService newBlockingPool(String name, int threads) {
-    if (Runtime.version().feature() < 24) {
-      return newPool(name, threads, threads);
-    }
-    try {
-      Class<?> builder = Class.forName("java.lang.Thread$Builder");
-      Object named = builder.getMethod("name", String.class)
-          .invoke(Thread.class.getMethod("ofVirtual").invoke(null), "borough-" + name);
-      return (ExecutorService) Executors.class.getMethod("newThreadPerTaskExecutor", ThreadFactory.class)
-          .invoke(null, builder.getMethod("factory").invoke(named));
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("Java " + Runtime.version() + " has no virtual threads", e);
-    }
+    return Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("borough-" + name).factory());
   }
 
   /** Returns a concurrent map for keys that hash by identity, and whose order has effects. */

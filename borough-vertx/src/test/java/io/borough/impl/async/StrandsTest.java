@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The strands run on platform threads here, so that Java 17 tests them too. */
+/** The strands run on platform threads here. */
 @UnitTest
 @ExtendWith(VertxExtension.class)
 class StrandsTest {

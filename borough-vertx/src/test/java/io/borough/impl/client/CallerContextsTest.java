@@ -29,8 +29,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Where futures complete for callers of every kind. */
@@ -88,10 +86,8 @@ class CallerContextsTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void virtualThreadsAwaitFutures(Vertx other) throws Exception {
-    ExecutorService threads =
-        (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
       assertThat(threads.submit(() -> partition.put(KEY, KEY).await()).get(30, TimeUnit.SECONDS)).isEqualTo(1);
     } finally {

@@ -11,11 +11,8 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 @NodeTest
-@EnabledForJreRange(min = JRE.JAVA_21)
 class NotesTest {
   @Test
   @SmokeTest

@@ -45,8 +45,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -149,7 +147,6 @@ public class OperationOrderTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void functionsAndHandlersMayAwaitOnAVirtualThread() {
     partition = "ordered-virtual";
     await(NODE.borough().deployActor(partition, Actor::new,
@@ -164,7 +161,6 @@ public class OperationOrderTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void aFunctionMayAwaitAChainOfOperations() {
     partition = "ordered-chain";
     await(NODE.borough().deployActor(partition, Actor::new,

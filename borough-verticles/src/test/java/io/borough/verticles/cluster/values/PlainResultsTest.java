@@ -46,8 +46,6 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Services whose methods return no futures. Only methods that await need virtual threads. */
@@ -358,7 +356,6 @@ public class PlainResultsTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void onVirtualThreadsMethodsAwaitAndEqualTheirTwins() {
     await(NODE.borough().deployService(
         "account/*", Account.class, AccountActor::new, on(ThreadingModel.VIRTUAL_THREAD)));
@@ -376,7 +373,6 @@ public class PlainResultsTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void aClassAloneTellsThatItNeedsVirtualThreads() {
     await(NODE.borough().deployActor("alone", AccountActor::new,
         on(ServiceActor.threadingModelOf(AccountActor.class))));
@@ -385,7 +381,6 @@ public class PlainResultsTest {
 
   /** As in any verticle, the actors of an instance may share what is not thread-safe. */
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void anActorThatBlocksAVirtualThreadRunsAloneAndTheLogNamesTheOption() {
     Semaphore begun = new Semaphore(0);
     AtomicInteger running = new AtomicInteger();
@@ -413,11 +408,5 @@ public class PlainResultsTest {
         return log.text().contains("ActorOptions.setConcurrentWhenBlocked");
       });
     }
-  }
-
-  @Test
-  @EnabledForJreRange(max = JRE.JAVA_20)
-  void aJavaWithoutVirtualThreadsGivesTheClassAnEventLoop() {
-    assertThat(ServiceActor.threadingModelOf(TillActor.class)).isEqualTo(ThreadingModel.EVENT_LOOP);
   }
 }

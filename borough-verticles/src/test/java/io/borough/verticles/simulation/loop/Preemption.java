@@ -37,9 +37,8 @@ final class Preemption {
     }
   }
 
-  @SuppressWarnings("deprecation") // Java 17 lacks threadId
   private static int heldMonitors() {
-    long[] self = {Thread.currentThread().getId()};
+    long[] self = {Thread.currentThread().threadId()};
     return THREADS.getThreadInfo(self, true, false)[0].getLockedMonitors().length;
   }
 }

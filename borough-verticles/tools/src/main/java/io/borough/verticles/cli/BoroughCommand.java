@@ -105,8 +105,7 @@ public final class BoroughCommand implements Supplier<Console> {
 
   /** Returns whether stdout is a terminal. The launcher knows; Java knows only whether stdin is one as well. */
   private static boolean isTerminal() {
-    boolean hasConsoleOnlyOnTerminals = Runtime.version().feature() < 22;
-    return Boolean.getBoolean("borough.terminal") || hasConsoleOnlyOnTerminals && System.console() != null;
+    return Boolean.getBoolean("borough.terminal") || System.console() != null && System.console().isTerminal();
   }
 
   /** Runs the command with the given streams and returns its exit code. */

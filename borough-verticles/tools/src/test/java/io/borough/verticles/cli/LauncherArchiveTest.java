@@ -44,7 +44,7 @@ class LauncherArchiveTest {
             .replace("/sys/kernel/mm", folder + "/mm"));
     lib = write("a borough/lib/build-id", "1").getParent();
     write("a borough/lib/a.jar", "a");
-    write("jdk/release", "JAVA_VERSION=\"17.0.15\"\n");
+    write("jdk/release", "JAVA_VERSION=\"25.0.3\"\n");
     write("runs", "");
     write("jdk/bin/java", """
         #!/bin/sh

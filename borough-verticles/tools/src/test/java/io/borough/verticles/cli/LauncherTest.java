@@ -32,7 +32,7 @@ class LauncherTest {
     program("jdk/bin/java", "#!/bin/sh\necho \"pid=$$\"\necho \"umask=$(umask)\"\n"
         + "echo \"LC_ALL=${LC_ALL:-}\"\nprintf '%s\\n' \"$@\"\n");
     javaHome = folder.resolve("jdk");
-    release("17.0.15");
+    release("25.0.3");
   }
 
   /** With another word order or a lost quote, a key with a blank would be two keys. */
@@ -136,15 +136,15 @@ class LauncherTest {
     assertThat(lines).filteredOn(line -> line.startsWith("-XX:+Use")).containsExactly("-XX:+UseParallelGC");
   }
 
-  /** Class files for 17 on an older Java fail with UnsupportedClassVersionError, which tells nobody what to do. */
+  /** Class files for 25 on an older Java fail with UnsupportedClassVersionError, which tells nobody what to do. */
   @Test
   void anOldJavaIsRefusedByItsVersion() throws Exception {
-    for (String version : List.of("1.8.0_392", "11.0.2", "16")) {
+    for (String version : List.of("1.8.0_392", "17.0.2", "24")) {
       release(version);
       Run run = run(List.of("node"), "");
 
       assertThat(run.exitCode).as(version).isEqualTo(1);
-      assertThat(run.lines).as(version).singleElement().asString().contains("needs 17 or newer");
+      assertThat(run.lines).as(version).singleElement().asString().contains("needs 25 or newer");
     }
   }
 
@@ -157,17 +157,16 @@ class LauncherTest {
     assertThat(run(List.of("node"), "").lines).singleElement().asString().contains("is Java 11");
   }
 
-  /** Java 17 does not know the flags that Java 24 wants, and refuses to start with them. */
+  /** Java 25 does not know the flag that Java 26 wants, and refuses to start with it. */
   @Test
   void flagsOfANewerJavaAreGivenToItAlone() throws Exception {
     List<String> older = run(List.of("node"), "").lines;
-    release("25");
+    release("26");
     List<String> newer = run(List.of("node"), "").lines;
 
-    String dropped = "-XX:PerfDataSamplingInterval=1000"; // by Java 25
-    List<String> kept = older.stream().filter(line -> !line.equals(dropped)).toList();
-    assertThat(older).contains(dropped);
-    assertThat(newer).hasSizeGreaterThan(kept.size()).containsAll(withoutPid(kept)).doesNotContain(dropped);
+    String added = "--enable-final-field-mutation=ALL-UNNAMED";
+    assertThat(older).doesNotContain(added);
+    assertThat(newer).contains(added).containsAll(withoutPid(older));
   }
 
   @Test
@@ -194,8 +193,7 @@ class LauncherTest {
   @Test
   void whatTheJavaItselfSaysIsNotOnStdout() throws Exception {
     launcher = program("a borough/bin/borough", Files.readString(SCRIPT)
-        .replace("@{borough.jvmFlags}", System.getProperty("borough.jvmFlags"))
-        .replace("@{borough.jvmFlags.java24}", ""));
+        .replace("@{borough.jvmFlags}", System.getProperty("borough.jvmFlags")));
     javaHome = Path.of(System.getProperty("java.home"));
     commandThatIsReadyAndThenOutOfMemory(folder.resolve("a borough/conf"));
 

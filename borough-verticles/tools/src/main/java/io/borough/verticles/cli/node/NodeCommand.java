@@ -94,9 +94,6 @@ public final class NodeCommand implements Callable<Integer> {
       throw new CommandException(ExitCodes.NODE_REFUSED,
           "--actor-instances must be 1 to " + MAX_INSTANCES + ", not " + instances);
     }
-    if (virtualThreads && Runtime.version().feature() < 21) {
-      throw new CommandException(ExitCodes.NODE_REFUSED, "--virtual-threads needs Java 21 or later");
-    }
     ClassLoader loader = HandlerClass.loaderOf(classPath); // before a port is opened
     List<Deployment> deployments = new ArrayList<>();
     for (Map.Entry<String, String> each : tasks.entrySet()) { // before the actors that start them

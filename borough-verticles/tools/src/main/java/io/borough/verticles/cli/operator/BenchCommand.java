@@ -285,9 +285,7 @@ public final class BenchCommand implements Callable<Integer> {
     checkProfiler();
     if (where.nodes != null) {
       within("--embedded", where.nodes, 1, MAX_NODES);
-      if (virtualThreads && Runtime.version().feature() < 21) {
-        throw failed("--virtual-threads needs Java 21 or later");
-      } else if (operations.contains(Operation.WORKFLOW)
+      if (operations.contains(Operation.WORKFLOW)
           && BenchCommand.class.getResource("/io/borough/workflows/Workflow.class") == null) {
         throw failed("--op: workflow needs borough-workflows on the class path");
       }

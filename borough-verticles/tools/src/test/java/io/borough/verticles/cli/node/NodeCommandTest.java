@@ -32,8 +32,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -315,14 +313,6 @@ class NodeCommandTest {
   }
 
   @Test
-  @EnabledForJreRange(max = JRE.JAVA_20)
-  void anActorWithPlainResultsGetsAnEventLoopWithoutVirtualThreads() throws CommandException {
-    assertThat(HandlerClass.loadActor("--actor", GreeterActor.class.getName(), getClass().getClassLoader(), "")
-        .options().getThreadingModel()).isEqualTo(ThreadingModel.EVENT_LOOP);
-  }
-
-  @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void anActorWithPlainResultsGetsVirtualThreads() throws CommandException {
     assertThat(HandlerClass.loadActor("--actor", GreeterActor.class.getName(), getClass().getClassLoader(), "")
         .options().getThreadingModel()).isEqualTo(ThreadingModel.VIRTUAL_THREAD);
@@ -337,17 +327,12 @@ class NodeCommandTest {
   }
 
   @Test
-  void theFlagForVirtualThreadsSetsTheThreadingModelOrNamesTheJavaThatItNeeds() {
+  void theFlagForVirtualThreadsSetsTheThreadingModel() {
     node.started = Future.succeededFuture();
-    Run run = run("--virtual-threads", "--actor", "room/*=" + SilentActor.class.getName());
+    run("--virtual-threads", "--actor", "room/*=" + SilentActor.class.getName());
 
-    if (Runtime.version().feature() < 21) {
-      assertThat(run.err()).contains("--virtual-threads needs Java 21").hasLineCount(1);
-      assertThat(node.done).isEmpty();
-    } else {
-      assertThat(node.actorOptions.getThreadingModel()).isEqualTo(ThreadingModel.VIRTUAL_THREAD);
-      assertThat(new ActorOptions(node.actorOptions).isConcurrentWhenBlocked()).isTrue();
-    }
+    assertThat(node.actorOptions.getThreadingModel()).isEqualTo(ThreadingModel.VIRTUAL_THREAD);
+    assertThat(new ActorOptions(node.actorOptions).isConcurrentWhenBlocked()).isTrue();
   }
 
   /** A user's classes are in the user's jar, not beside the command. */

@@ -188,9 +188,6 @@ class BenchCommandTest {
     assertRefused("--arrivals: -1 is not within 0 to", "--embedded", "1", "--arrivals=-1");
     assertRefused("--counts needs --embedded", "--url", "http://127.0.0.1:1", "--counts");
     assertRefused("--virtual-threads needs --embedded", "--url", "http://127.0.0.1:1", "--virtual-threads");
-    if (Runtime.version().feature() < 21) {
-      assertRefused("--virtual-threads needs Java 21", "--embedded", "1", "--virtual-threads");
-    }
     assertRefused("--rounds needs --embedded or --beside-vertx", "--url", "http://127.0.0.1:1", "--rounds", "2");
     assertRefused("--rounds: 0 is not within", "--embedded", "1", "--rounds", "0");
     assertRefused("--op: cart is measured with --embedded only", "--url", "http://127.0.0.1:1", "--op", "cart");
