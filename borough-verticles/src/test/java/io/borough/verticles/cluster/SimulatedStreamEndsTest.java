@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.Borough;
 import io.borough.Channel;
 import io.borough.Entry;
+import io.borough.ItemStream;
 import io.borough.PartitionActor;
 import io.borough.Payload;
+import io.borough.ReadTurn;
 import io.borough.Request;
 import io.borough.ScanOptions;
 import io.borough.Turn;
@@ -61,7 +63,7 @@ class SimulatedStreamEndsTest {
   private final Map<String, Exchange> exchanges = new LinkedHashMap<>();
   private Function<Request, Future<Payload>> handler =
       request -> exchanges.get(request.partition().name()).serve(request);
-  private Function<Turn, Future<Payload>> actor = turn -> exchanges.get(turn.partition()).serve(turn.payload());
+  private Function<ReadTurn, Future<Payload>> actor = turn -> exchanges.get(turn.partition()).serve(turn.payload());
   private SimulatedCluster cluster;
   private SimulatedNode leader;
   private SimulatedNode client;
@@ -157,6 +159,11 @@ class SimulatedStreamEndsTest {
               public Future<Payload> turn(Turn turn) {
                 return actor.apply(turn);
               }
+
+              @Override
+              public Future<Payload> read(ReadTurn turn) {
+                return actor.apply(turn);
+              }
             }, new DeploymentOptions()))
         .start(nodes);
     client = cluster.addClient();
@@ -247,6 +254,30 @@ class SimulatedStreamEndsTest {
       all.forEach(each -> stream.apply(each).write(0));
       run(1_000);
     }
+  }
+
+  /** The leadership returns at once, so the first attempt finds a leader when it arrives at last. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theStreamOfAReplyThatAnotherAttemptHasOvertakenIsReset(boolean read) {
+    start(3);
+    List<WatchedStream> downloads = new ArrayList<>();
+    actor = turn -> {
+      downloads.add(new WatchedStream());
+      return Future.succeededFuture(downloads.getLast().attachTo(Payload.of(null)));
+    };
+    cluster.network().slow(client, leader, Duration.ofMillis(800));
+    Future<Payload> reply = client.call(node -> node
+        .request("ACTOR/1", Payload.of(null), new RequestOptions().setRead(read))
+        .onSuccess(got -> got.streamNames().forEach(name -> ItemStream.of(got.stream(name)).close())));
+    run(10);
+    cluster.elect(SHARD, cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow());
+
+    scenario.await(reply);
+    run(3_000);
+
+    assertThat(downloads).as("the answered attempts").hasSizeGreaterThan(1);
+    cluster.running().forEach(SimulatedStreamEndsTest::assertNothingIsOpen);
   }
 
   @Test

@@ -24,17 +24,13 @@ import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.client.routing.UnclaimedReplies;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
-import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
-import io.borough.impl.message.StorageMessages.ScanClose;
-import io.borough.impl.message.StorageMessages.ScanPage;
-import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.stream.MessageStreams;
 import io.borough.impl.stream.StreamTransport;
-import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
@@ -46,7 +42,6 @@ import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.view.ViewHost;
 import io.borough.impl.view.Views;
-import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -148,7 +143,7 @@ public final class ClientRuntime {
   private void begin(
       Vertx vertx, FrameMessenger messenger, Membership membership, RoutingTable routes, MessageStreams streams) {
     messenger.assertRules();
-    messenger.onLateReply((from, reply) -> releaseLate(messenger, from, reply));
+    messenger.onLateReply((from, reply) -> UnclaimedReplies.release(messenger, from, reply));
     RequestRouter router = new RequestRouter(vertx, messenger, membership, routes,
         options.getStream().getMaxPendingCalls());
     exchanges = new ExchangeClient(vertx, router, messenger.budget().writeQueues(), cluster::request, membership,
@@ -171,16 +166,6 @@ public final class ClientRuntime {
   private TransactionLines linesOn(Context context) {
     return new TransactionLines(ticker(), task -> CallerContext.runLater(context, task),
         (delayMs, task) -> Contexts.setTimer(context, delayMs, timer -> task.run()));
-  }
-
-  /** Releases what a late reply still holds on its sender: an open scan, or unread streams. */
-  private static void releaseLate(FrameMessenger messenger, BusId from, WireMessage reply) {
-    if (reply instanceof ScanPage page) {
-      messenger.send(from, new ScanClose(page.scanId()));
-    } else if (reply instanceof HandlerReply late) {
-      late.payload().streams().forEach(stream -> messenger.send(from, new StreamReset(stream.streamId(), false,
-          ErrorCode.STREAM_RESET.number(), "the reply came after its deadline")));
-    }
   }
 
   /** Leaves the bus. Open calls fail. */

@@ -166,14 +166,16 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
         .onComplete(answer -> {
           open &= number != attempts;
           if (answer.succeeded() && number != attempts && mayBeRepeated(answer.result())) {
-            return; // the last attempt's turn may write, and decides
+            UnclaimedReplies.release(shared.messenger(), busId, answer.result()); // the last attempt may write
           } else if (kind == RetryPolicy.IDEMPOTENT && unknown != null && answer.result() instanceof HandlerRefusal) {
             stopWaiting();
             end(unknown); // the handler may refuse because an earlier attempt has written
           } else if (answer.succeeded()) {
             stopWaiting();
             shared.forget().accept(this);
-            promise.tryComplete(new RoutedReply<>(busId, answer.result())); // whichever attempt it answers
+            if (!promise.tryComplete(new RoutedReply<>(busId, answer.result()))) { // whichever attempt it answers
+              UnclaimedReplies.release(shared.messenger(), busId, answer.result());
+            }
             if (kind != RetryPolicy.LOCAL_READ) { // which says nothing of the leader
               shared.waiting().succeeded(shard.shard());
               if (movedCount > 0) { // a shard serves the moved partitions only some time after the ring has changed
