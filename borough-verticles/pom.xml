@@ -198,7 +198,6 @@
               <outputDirectory>${project.build.directory}/log-backends</outputDirectory>
               <stripVersion>true</stripVersion>
               <overWriteReleases>true</overWriteReleases>
-              <silent>true</silent>
               <artifactItems>
                 <artifactItem>
                   <groupId>ch.qos.logback</groupId>

@@ -192,7 +192,6 @@
             <configuration>
               <skip>${otherLibraries.skip}</skip>
               <outputDirectory>${project.build.directory}/forced-libraries</outputDirectory>
-              <silent>true</silent>
               <artifactItems>
                 <artifactItem>
                   <groupId>io.netty</groupId>

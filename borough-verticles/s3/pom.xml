@@ -103,7 +103,6 @@
             <configuration>
               <skip>${s3proxy.skip}</skip>
               <outputDirectory>${project.build.directory}/s3proxy</outputDirectory>
-              <silent>true</silent>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.gaul</groupId>
