@@ -31,7 +31,7 @@
     <borough.version>0.1.0-SNAPSHOT</borough.version>
     <!-- The peers are the versions that docs/reference/performance.md has measured. -->
     <rheakv.version>1.3.15</rheakv.version>
-    <pekko.version>1.7.1</pekko.version>
+    <pekko.version>1.7.0</pekko.version>
     <pekko.jdbc.version>1.1.1</pekko.jdbc.version>
     <dbos.version>1.1.0-m6</dbos.version>
     <!-- The one that DBOS comes with. -->
