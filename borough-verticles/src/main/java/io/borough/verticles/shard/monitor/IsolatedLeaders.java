@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  *       every node that this one reaches. Each such transfer adds callers, so the leadership comes to rest.
  * </ul>
  *
- * <p>Thread: the event loop. Bounds: four open pings for each node, and one open question for each voter.
+ * <p>Thread: the event loop. Bounds: six open pings for each node, and one open question for each voter.
  */
 public final class IsolatedLeaders {
   private static final Logger LOG = EscapingLogger.of(IsolatedLeaders.class);
@@ -74,6 +74,7 @@ public final class IsolatedLeaders {
     if (now - pingedNanos >= TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs) / 2) {
       pingedNanos = now;
       nodes.forEach(this::ping);
+      reach.pingDistrusted();
       if (!missed.isEmpty()) {
         led.stream().flatMap(replica -> replica.peers().stream()).distinct()
             .filter(voter -> nodes.contains(voter) && !missed.contains(voter)).forEach(voter -> ask(voter, missed));

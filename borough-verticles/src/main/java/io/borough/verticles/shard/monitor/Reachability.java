@@ -73,6 +73,17 @@ public final class Reachability {
     nodes.forEach(node -> distrusted.put(node, messenger.ticker().nanos()));
   }
 
+  /** Pings the distrusted nodes, and trusts those again that have replied for long enough. Forgets former members. */
+  void pingDistrusted() {
+    Ring known = ring.get();
+    distrusted.values().removeIf(missedNanos -> messenger.ticker().nanos() - missedNanos > PROBATION_NANOS);
+    distrusted.keySet().removeIf(node -> known != null
+        && known.nodes().stream().noneMatch(each -> each.peerId().equals(node) && each.state() != NodeState.LEFT));
+    for (String node : List.copyOf(distrusted.keySet())) {
+      ping(node, electionTimeoutMs).onSuccess(replied -> distrust(replied ? List.of() : List.of(node)));
+    }
+  }
+
   /** Returns the other nodes whose callers a shard's leader looks after: its voters, and the nodes of a small ring. */
   Set<String> nodesOf(Replica replica) {
     Set<String> nodes = new TreeSet<>(replica.peers());
@@ -102,11 +113,8 @@ public final class Reachability {
   /** Pings nodes for another node. */
   public void answer(Inbound<ReachRequest> message) {
     List<String> asked = message.message().nodes().stream().limit(MAX_NODES).toList();
-    reached(asked).onSuccess(nodes -> {
-      distrust(asked.stream().filter(node -> distrusted.containsKey(node) && !nodes.contains(node)).toList());
-      distrusted.values().removeIf(missedNanos -> messenger.ticker().nanos() - missedNanos > PROBATION_NANOS);
-      message.reply(new ReachReply(nodes.stream().filter(node -> !distrusted.containsKey(node)).toList()));
-    });
+    reached(asked).onSuccess(nodes ->
+        message.reply(new ReachReply(nodes.stream().filter(node -> !distrusted.containsKey(node)).toList())));
   }
 
   /** Returns those of some nodes that a voter reaches. Fails with {@code FORMAT_TOO_NEW} if it is of an older build. */
