@@ -126,7 +126,7 @@
     <mutiny.version>3.3.2</mutiny.version>
     <archunit.version>1.5.1</archunit.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
-    <s3proxy.version>4.4.0</s3proxy.version>
+    <s3proxy.version>4.1.0</s3proxy.version> <!-- the newest for which a jar with its dependencies resolves -->
     <!-- Its jar has 100 MB, which a build that runs no test against it does not download. -->
     <s3proxy.skip>true</s3proxy.skip>
     <!-- The same holds for the other logging backends and versions of libraries, on which tests start processes. -->
