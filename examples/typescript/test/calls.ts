@@ -57,7 +57,7 @@ test('awaiting or printing a service calls nothing', async t => {
   });
   const made = probe('quiet', { urls: [`${url}/prefix`], attemptMs: 120_000 });
   assert.equal(await Promise.resolve(made), made);
-  assert.deepEqual([JSON.stringify(made), String(made), inspect(made)], ['{}', '[object Object]', '{}']);
+  assert.deepEqual([JSON.stringify(made), String(made), inspect(made)], ['{}', '[object Object]', 'Proxy({})']);
   await made.reset();
   assert.deepEqual(paths, ['/prefix/partitions/probe%2Fquiet/requests/reset']);
 });
