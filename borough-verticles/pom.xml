@@ -257,6 +257,7 @@
                   <!-- Not processing: it warns of annotations that are for others than the processor. -->
                   <compilerarg value="-Xlint:${compiler.lint},-processing"/>
                   <compilerarg value="-Werror"/>
+                  <compilerarg value="-proc:full"/> <!-- for JMH's generator -->
                   <compilerarg value="-s"/>
                   <compilerarg value="${jmh.folder}/sources"/>
                 </javac>
