@@ -125,7 +125,8 @@ final class ExampleBuild {
 
   /** Runs Maven, which must succeed, and returns its output. */
   String maven(Path project, String... arguments) throws Exception {
-    return run(project, List.of("mvn", "-B", "-ntp"), arguments);
+    // Otherwise Maven warns when a mirror refuses the index of its prefixes, which says nothing about the project.
+    return run(project, List.of("mvn", "-B", "-ntp", "-Daether.remoteRepositoryFilter.prefixes=false"), arguments);
   }
 
   /** Runs Gradle, which must succeed without a deprecation warning, and returns its output. */

@@ -78,7 +78,7 @@ public enum PreviousBuild {
           .filter(module -> Files.exists(source.resolve(module).resolve("pom.xml"))) // older commits have fewer
           .map(module -> "!" + module).collect(Collectors.joining(","));
       run(source, "mvn", "-B", "-ntp", "package", "-DskipTests", "-Dexec.skip", "-Dspotless.check.skip",
-          "-Dcheckstyle.skip", "-pl", without);
+          "-Dcheckstyle.skip", "-Djmh.skipCompile", "-pl", without);
       Files.move(source.resolve(DISTRIBUTION), kept);
       LocalCluster.delete(source);
     }
