@@ -40,7 +40,7 @@ public final class ClientSessions {
     private long next = 1;
     private boolean registered; // the shard knows the session
     private boolean ended; // the registration has succeeded or failed
-    private BoroughException refused; // why the shard refused the session, when a retry cannot help
+    private BoroughException refused; // why the shard refused the session, until one waiting write has failed with it
 
     ShardSession(UUID id) {
       this.id = id;
@@ -58,6 +58,7 @@ public final class ClientSessions {
     private final BiFunction<ShardId, WriteId, Future<?>> registration;
     private ShardSession session; // null before the write has its number
     private volatile ShardId shard; // of that session
+    private ShardSession awaited; // whose registration the last attempt has waited for, or null
     private long sequence;
 
     private Write(byte[] command, BiFunction<ShardId, WriteId, Future<?>> registration) {
@@ -197,14 +198,17 @@ public final class ClientSessions {
         session.open.add(write.sequence);
         return;
       }
+      if (write.awaited != null && write.awaited.refused != null) { // a later write must ask the shard again
+        BoroughException refusal = write.awaited.refused;
+        write.awaited.refused = null;
+        throw refusal;
+      }
       if (session != null && !session.ended) {
+        write.awaited = session;
         throw pending(shard);
       }
-      if (session != null && session.refused != null) {
-        byShard.remove(shard);
-        throw session.refused;
-      }
       fresh = new ShardSession(environment.uuid());
+      write.awaited = fresh;
       byShard.put(shard, fresh);
     }
     try {

@@ -27,11 +27,15 @@ class ClientSessionsTest {
   private final List<WriteId> introduced = new ArrayList<>();
   private Promise<Void> answer = Promise.promise();
 
-  private ClientSessions.Write next() {
-    ClientSessions.Write write = sessions.write(COMMAND, (shard, id) -> {
+  private ClientSessions.Write unsent() {
+    return sessions.write(COMMAND, (shard, id) -> {
       introduced.add(id);
       return answer.future();
     });
+  }
+
+  private ClientSessions.Write next() {
+    ClientSessions.Write write = unsent();
     write.attempt(SHARD);
     return write;
   }
@@ -67,14 +71,16 @@ class ClientSessionsTest {
   }
 
   @Test
-  void whyItIsRefusedIsToldAndThenItIsTriedAnew() {
-    isNotYetThere();
+  void aRefusalFailsAWriteThatHasWaitedForItAndNoLaterOne() {
+    ClientSessions.Write waiting = unsent();
+    assertThatThrownBy(() -> waiting.attempt(SHARD)).isInstanceOf(ClientSessions.PendingException.class);
     answer.fail(ErrorCode.DISK_FULL.failure("no room"));
-    assertThatThrownBy(this::next).isInstanceOfSatisfying(BoroughException.class,
-        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.DISK_FULL));
     answer = Promise.promise();
+
     isNotYetThere();
     assertThat(introduced).hasSize(2);
+    assertThatThrownBy(() -> waiting.attempt(SHARD)).isInstanceOfSatisfying(BoroughException.class,
+        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.DISK_FULL));
   }
 
   /** The Vert.x is closing: a session that waited for an answer for ever would hold up every later write. */
