@@ -11,6 +11,7 @@ import io.borough.error.HandlerException;
 import io.borough.info.ScheduleInfo;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
+import io.borough.verticles.NodeSchedules;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.Choices;
 import io.borough.verticles.simulation.loop.Life;
@@ -117,6 +118,8 @@ public final class Schedules implements Workload {
 
     /** Ends the schedule's runs, although the nodes have it. */
     void end(Users at) {
+      at.eventually(() -> assertThat(at.cluster().running()).as("the nodes, whose late declaration would set the timer")
+          .allMatch(node -> !NodeSchedules.undeclaredOf(node.borough()).contains(name)));
       at.await(node -> node.partition(PREFIX + name).cancelTimer(name));
       at.awaitIdle(PREFIX + name);
     }
