@@ -147,7 +147,8 @@ final class Customer {
     }
     Erasure erasure = erasures.get(revision);
     Ring ring = cluster.ring();
-    erasure.lastAttempt = ring.lastAttempt();
+    // While no node runs, the ring is as old as the last look at it, and bounds nothing.
+    erasure.lastAttempt = cluster.running().isEmpty() ? Integer.MAX_VALUE : ring.lastAttempt();
     Arc first = erasure.ring.arcOf(erasure.ring.shardOf(name).shard());
     Probes.reached("an erasure is open across a split",
         !ring.arcOf(cluster.shardOf(name)).spans(first.first(), first.last()));
