@@ -11,6 +11,7 @@ import io.borough.ViewPage;
 import io.borough.WriteBatch;
 import io.borough.impl.probe.Probes;
 import io.borough.info.ViewInfo;
+import io.borough.options.BoroughOptions;
 import io.borough.verticles.kit.history.RandomWrites;
 import io.borough.verticles.kit.history.Tallies;
 import io.borough.verticles.kit.history.ViewWorkload;
@@ -47,6 +48,7 @@ public final class Views implements Workload {
 
   private RandomWrites writes;
   private boolean hasTotals;
+  private boolean hasSmallWindow; // one write of another workload can replace all of it before the view follows again
   private BooleanSupplier hasSplit;
   private int firstKeyCalls; // of the view's function
   private int version = 1;
@@ -55,6 +57,11 @@ public final class Views implements Workload {
   @Override
   public void prepare(Users users) {
     hasTotals = users.cluster().world().choices().isOn("the view has totals", 0.7);
+  }
+
+  @Override
+  public void configure(BoroughOptions options) {
+    hasSmallWindow = options.getFeed().getWindowBytes() > 0;
   }
 
   @Override
@@ -84,7 +91,9 @@ public final class Views implements Workload {
       users.await(node -> node.partition(MARKS).put(LAST_KEY, ONE_ROW)); // which the view may lack at the stop
       restart(cluster);
       mark(users, Buffer.buffer("second"));
-      assertThat(firstKeyCalls).as("the builds of a view after a stop of all nodes").isZero();
+      if (!hasSmallWindow) {
+        assertThat(firstKeyCalls).as("the builds of a view after a stop of all nodes").isZero();
+      }
       assertThat(users.<List<ViewPage.Row>>await(node -> ViewWorkload.list(node.view(NAME), new ScanOptions())))
           .as("the rows after a stop of all nodes").anyMatch(row -> row.sourceKey().equals(LAST_KEY));
     }
