@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.ActorCalls.TurnWrites;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
+import io.borough.impl.codec.Java17Digits;
 import io.borough.impl.codec.LostFields;
 import io.borough.impl.recording.RecordedCall;
 import io.borough.impl.recording.RecordedQuestion;
@@ -186,6 +187,18 @@ public final class ServiceCall<R> {
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
       throw RecordedCall.refused("the arguments of " + method + " have no JSON form: " + e.getMessage());
     }
+  }
+
+  /**
+   * Encodes the arguments, as their objects are now, for comparing them with a call that was stored on Java 17. The
+   * form is that of {@link #normalizedArguments}, with the digits that Java 17 writes for a {@code float} or a
+   * {@code double}, such as {@code 1.9999999999999998E23} for {@code 2e23}.
+   *
+   * @return a JSON array, which is no body of a request
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form
+   */
+  public Buffer normalizedArgumentsOfJava17() {
+    return Java17Digits.during(new ServiceCall<>(recorded)::normalizedArguments);
   }
 
   /**

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.borough.impl.codec.Java17Digits;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigDecimal;
@@ -35,7 +36,8 @@ final class NormalizedJson {
 
   static <T> String write(ObjectWriter writer, T value) throws IOException {
     StringWriter marked = new StringWriter();
-    try (JsonGenerator json = new Marking(writer.createGenerator(marked))) {
+    JsonGenerator plain = writer.createGenerator(marked);
+    try (JsonGenerator json = new Marking(Java17Digits.areWanted() ? new AsJava17(plain) : plain)) {
       writer.writeValue(json, value);
     }
     try (JsonParser parser = PARSERS.createParser(marked.toString())) {
@@ -88,6 +90,44 @@ final class NormalizedJson {
     StringBuilder json = new StringBuilder(text.length() + 2).append('"');
     JsonStringEncoder.getInstance().quoteAsString(text, json);
     return json.append('"').toString();
+  }
+
+  /** Writes floating-point numbers with the digits of Java 17. */
+  private static final class AsJava17 extends JsonGeneratorDelegate {
+    AsJava17(JsonGenerator json) {
+      super(json, false);
+    }
+
+    @Override
+    public void writeNumber(float number) throws IOException {
+      if (number != 0 && Float.isFinite(number)) {
+        writeFraction(Java17Digits.of(number));
+      } else {
+        super.writeNumber(number);
+      }
+    }
+
+    @Override
+    public void writeNumber(double number) throws IOException {
+      if (number != 0 && Double.isFinite(number)) {
+        writeFraction(Java17Digits.of(number));
+      } else {
+        super.writeNumber(number);
+      }
+    }
+
+    @Override
+    public void writeArray(double[] numbers, int offset, int length) throws IOException {
+      writeStartArray();
+      for (int i = offset; i < offset + length; i++) {
+        writeNumber(numbers[i]);
+      }
+      writeEndArray();
+    }
+
+    private void writeFraction(BigDecimal number) throws IOException {
+      writeNumber(number.unscaledValue() + "E" + -number.scale());
+    }
   }
 
   /** Begins each map, and each collection without an order, with the marker. */

@@ -1,5 +1,6 @@
 package io.borough.workflows;
 
+import io.borough.ServiceCall;
 import io.borough.workflows.impl.Blockage;
 import io.borough.workflows.impl.StepRow;
 import io.borough.workflows.impl.StoredUndo;
@@ -37,8 +38,12 @@ final class Undos {
   /** Returns a warning of the first undo that the method has otherwise than the run has stored it, or null. */
   static WorkflowFailure firstChange(Run<?, ?> run, List<StepRow> undoable) {
     List<StepRow> steps = undoable.stream().filter(step -> step.undo != null).toList();
-    Map<StepRow, StoredUndo> together = steps.isEmpty() ? Map.of() : Replay.describing(run, steps).described();
-    return steps.stream().filter(step -> differs(step, together) && differs(step, alone(run, step))).findFirst()
+    if (steps.isEmpty()) {
+      return null;
+    }
+    Replay<?, ?> together = Replay.describing(run, steps);
+    return steps.stream()
+        .filter(step -> differs(step, together) && differs(step, Replay.describing(run, List.of(step)))).findFirst()
         .map(step -> Blockage.CHANGED_ARGUMENTS.at(step.name,
             "the method has another undo for " + step + " than the run has stored"))
         .orElse(null);
@@ -48,7 +53,8 @@ final class Undos {
     return Replay.describing(run, List.of(step)).described();
   }
 
-  private static boolean differs(StepRow step, Map<StepRow, StoredUndo> present) {
-    return present.containsKey(step) && !present.get(step).digest().equals(step.undo.digest());
+  private static boolean differs(StepRow step, Replay<?, ?> describing) {
+    ServiceCall<?> present = describing.describedCall(step);
+    return present != null && !step.undo.hasDigestOf(present);
   }
 }

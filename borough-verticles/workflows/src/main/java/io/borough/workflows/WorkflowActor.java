@@ -170,7 +170,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   private boolean isFirstInput(I given, Buffer json) {
     if (run.row.firstInput != null) {
-      return run.row.firstInput.equals(Arguments.digestOfValue(given));
+      return Arguments.isDigestOfValue(run.row.firstInput, given);
     }
     I first = input.get();
     return first.equals(given) || declaration.input.codec().encode(first).equals(json);

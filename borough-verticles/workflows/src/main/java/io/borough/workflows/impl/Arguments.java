@@ -1,6 +1,7 @@
 package io.borough.workflows.impl;
 
 import io.borough.ServiceCall;
+import io.borough.error.RejectedException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What a task or a call is asked to do, in the form in which two replays compare it.
@@ -35,15 +37,35 @@ public record Arguments(String partition, Buffer json, String digest, Source sou
     if (former != null && source.equals(former.source)) {
       return former;
     }
-    Buffer json = call.normalizedArguments();
+    return of(source, call.normalizedArguments());
+  }
+
+  private static Arguments of(Source source, Buffer json) {
     String text = json.toString();
-    for (Instant time : times) {
+    for (Instant time : source.times) {
       text = text.contains("Z") ? text.replace(time.toString(), "\n") : text;
       text = text.replace(Long.toString(time.toEpochMilli()), "\n");
     }
     boolean keeps = json.length() <= MAX_REUSED_BYTES && source.objects.stream().allMatch(DecodedResult::isImmutable);
-    return new Arguments(partition, json, digestOf(call.method() + "\n" + partition + "\n" + text),
+    return new Arguments(source.partition, json, digestOf(source.method + "\n" + source.partition + "\n" + text),
         keeps ? source : null);
+  }
+
+  /**
+   * Returns these arguments of a call, unless only their digest on Java 17 is a stored one: then it returns them as
+   * Java 17 has written them, with other digits for some floating-point numbers.
+   */
+  public Arguments orOfJava17(ServiceCall<?> call, List<Instant> times, Predicate<String> isStored) {
+    if (isStored.test(digest)) {
+      return this;
+    }
+    try {
+      Arguments former =
+          of(new Source(call.method(), partition, call.argumentObjects(), times), call.normalizedArgumentsOfJava17());
+      return isStored.test(former.digest) ? former : this;
+    } catch (RejectedException e) { // the call's function has left objects without a JSON form, which no step has
+      return this;
+    }
   }
 
   public boolean isReusable() {
@@ -65,6 +87,12 @@ public record Arguments(String partition, Buffer json, String digest, Source sou
   /** Returns a digest that ignores the order of maps and sets. */
   public static <T> String digestOfValue(T value) {
     return digestOf(callWith(value).normalizedArguments().toString());
+  }
+
+  /** Returns whether a stored {@link #digestOfValue digest} is that of a value, on this Java or on Java 17. */
+  public static <T> boolean isDigestOfValue(String stored, T value) {
+    return stored.equals(digestOfValue(value))
+        || stored.equals(digestOf(callWith(value).normalizedArgumentsOfJava17().toString()));
   }
 
   /** Returns 32 hexadecimal digits. */

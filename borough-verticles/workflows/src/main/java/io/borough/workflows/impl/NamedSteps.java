@@ -55,7 +55,8 @@ public final class NamedSteps implements StepMatching {
   @Override
   public Arguments argumentsOf(StepRow wanted, ServiceCall<?> call, List<Instant> times) {
     StepRow row = byName.get(wanted.name);
-    return Arguments.of(call.asCalled(), wanted.partition, times, row == null ? null : row.arguments);
+    Arguments called = Arguments.of(call.asCalled(), wanted.partition, times, row == null ? null : row.arguments);
+    return row == null ? called : called.orOfJava17(call, times, digest -> digest.equals(row.digest));
   }
 
   @Override

@@ -39,7 +39,7 @@ public record StoredUndo(String method, String digest, Buffer arguments) {
 
   /** Some releases store the digest of the objects as the undo's function has left them. */
   public boolean isOf(ServiceCall<?> call) {
-    if (digest.equals(of(call).digest)) {
+    if (hasDigestOf(call)) {
       return true;
     }
     try {
@@ -47,6 +47,12 @@ public record StoredUndo(String method, String digest, Buffer arguments) {
     } catch (RuntimeException e) { // the function has left objects without a JSON form, which no undo has
       return false;
     }
+  }
+
+  /** Returns whether this undo has a call's arguments as they were called, on this Java or on Java 17. */
+  public boolean hasDigestOf(ServiceCall<?> call) {
+    return digest.equals(
+        Arguments.of(call.asCalled(), null, List.of(), null).orOfJava17(call, List.of(), digest::equals).digest());
   }
 
   public StoredUndo withoutArguments() {
@@ -65,10 +71,16 @@ public record StoredUndo(String method, String digest, Buffer arguments) {
   public ServiceCall<?> toCall(Class<?> type, Function<Buffer, Set<?>> values) {
     try {
       ServiceCall<?> call = arguments == null ? null : ServiceCall.ofStored(type, method, arguments);
-      return call != null && values.apply(call.arguments()).containsAll(values.apply(arguments)) ? call : null;
+      return call != null && takesAllValues(call, values) ? call : null;
     } catch (RuntimeException e) { // the method is gone, or has other parameters
       return null;
     }
+  }
+
+  private boolean takesAllValues(ServiceCall<?> call, Function<Buffer, Set<?>> values) {
+    Set<?> lost = new HashSet<>(values.apply(arguments));
+    lost.removeAll(values.apply(call.arguments()));
+    return lost.isEmpty() || values.apply(call.normalizedArgumentsOfJava17()).containsAll(lost);
   }
 
   /** Returns the texts and numbers of some JSON, at any depth. */

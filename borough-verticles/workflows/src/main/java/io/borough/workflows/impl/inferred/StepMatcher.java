@@ -287,12 +287,13 @@ final class StepMatcher {
   Arguments argumentsOf(ServiceCall<?> call, String partition, List<Instant> times) {
     StepRow placed = count == stored.size() ? null : stored.get(count);
     Arguments called = Arguments.of(call.asCalled(), partition, times, placed == null ? null : placed.arguments);
-    if (placed == null || placed.digest == null || placed.digest.equals(called.digest()) || called.isReusable()) {
+    if (placed == null || placed.digest == null || placed.digest.equals(called.digest())) {
       return called;
     }
     try {
-      Arguments left = Arguments.of(call, partition, times, null);
-      return left.digest().equals(placed.digest) ? left : called;
+      Arguments left = called.isReusable() ? called : Arguments.of(call, partition, times, null);
+      return left.digest().equals(placed.digest) ? left
+          : called.orOfJava17(call, times, digest -> stored.stream().anyMatch(row -> digest.equals(row.digest)));
     } catch (RuntimeException e) { // the function has left objects without a JSON form, which no step has
       return called;
     }

@@ -1,0 +1,56 @@
+package io.borough.impl.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.codec.Codec;
+import io.borough.testing.UnitTest;
+import io.vertx.core.buffer.Buffer;
+import java.math.BigDecimal;
+import java.util.Random;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The expected values are those of {@code Float.toString} and {@code Double.toString} on OpenJDK 17. */
+@UnitTest
+class Java17DigitsTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1", "-12.5", "1.0E7", "3.3554448E7", "1.07374182E9", "1.17549435E-38", "1.4E-45"})
+  void aFloatHasTheDigitsOfJava17(String written) {
+    assertThat(Java17Digits.of(Float.parseFloat(written))).isEqualByComparingTo(written);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.002", "-1.9999999999999998E23", "9.999999999999999E22", "1.0E308", "4.9E-324"})
+  void aDoubleHasTheDigitsOfJava17(String written) {
+    assertThat(Java17Digits.of(Double.parseDouble(written))).isEqualByComparingTo(written);
+  }
+
+  /** The sequence of {@link Random} is specified, so the seed gives the same numbers on each Java. */
+  @Test
+  void manyNumbersHaveTheDigitsOfJava17() {
+    assertThat(hashOfMany(random -> Java17Digits.of((float) nextNumber(random)))).isEqualTo(1_824_904_482);
+    assertThat(hashOfMany(random -> Java17Digits.of(nextNumber(random)))).isEqualTo(-477_680_154);
+  }
+
+  private static int hashOfMany(Function<Random, BigDecimal> digits) {
+    Random random = new Random(17);
+    int hash = 0;
+    for (int i = 0; i < 20_000; i++) {
+      hash = 31 * hash + digits.apply(random).toString().hashCode();
+    }
+    return hash;
+  }
+
+  private static double nextNumber(Random random) {
+    return Math.scalb((double) (random.nextLong() >> random.nextInt(64) | 1), random.nextInt(160) - 100);
+  }
+
+  @Test
+  void aDoubleThatJava17HasStoredWithoutATypeIsStillADouble() {
+    Buffer stored = Buffer.buffer("[1.9999999999999998E23, 1.9999999999999998E+23, 1.9999999999999999E23]");
+    assertThat(Codec.jsonArray().decode(stored).getList().toArray())
+        .containsExactly(2e23, new BigDecimal("1.9999999999999998E+23"), new BigDecimal("1.9999999999999999E23"));
+  }
+}
