@@ -3,7 +3,6 @@ package io.borough;
 import io.borough.ActorCalls.TurnWrites;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
-import io.borough.impl.codec.Java17Digits;
 import io.borough.impl.codec.LostFields;
 import io.borough.impl.recording.RecordedCall;
 import io.borough.impl.recording.RecordedQuestion;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Describes a call of a service's or task's method without making it, for libraries that store calls and their results.
@@ -182,23 +182,27 @@ public final class ServiceCall<R> {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form
    */
   public Buffer normalizedArguments() {
+    return normalized(inspected()::normalizedArguments);
+  }
+
+  private Buffer normalized(Supplier<Buffer> encoding) {
     try {
-      return inspected().normalizedArguments();
+      return encoding.get();
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
       throw RecordedCall.refused("the arguments of " + method + " have no JSON form: " + e.getMessage());
     }
   }
 
   /**
-   * Encodes the arguments, as their objects are now, for comparing them with a call that was stored on Java 17. The
-   * form is that of {@link #normalizedArguments}, with the digits that Java 17 writes for a {@code float} or a
-   * {@code double}, such as {@code 1.9999999999999998E23} for {@code 2e23}.
+   * Encodes the arguments as {@link #normalizedArguments} does, for comparing them with a call that was stored on Java
+   * 17. A {@code float} or a {@code double} that JSON has as a number gets the digits of that Java, which writes
+   * {@code 2e23} as {@code 1.9999999999999998E23}.
    *
    * @return a JSON array, which is no body of a request
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form
    */
   public Buffer normalizedArgumentsOfJava17() {
-    return Java17Digits.during(new ServiceCall<>(recorded)::normalizedArguments);
+    return normalized(inspected()::normalizedArgumentsOfJava17);
   }
 
   /**

@@ -56,12 +56,12 @@ class RunsOfJava17Test {
 
   @ParameterizedTest
   @ValueSource(strings = {"named", "inferred"})
-  void aRunContinuesWithoutRepeatingAStep(String kind, Borough borough) throws IOException {
+  void aRunContinuesAndMakesOnlyItsRemainingCall(String kind, Borough borough) throws IOException {
     int before = stars(borough);
     Survey run = imported(borough, kind, "continued");
     run.go().await();
     awaitState(run, SUCCEEDED);
-    assertThat(stars(borough)).isEqualTo(before);
+    assertThat(stars(borough)).isEqualTo(before + 1);
   }
 
   @ParameterizedTest

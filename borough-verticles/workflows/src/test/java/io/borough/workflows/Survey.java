@@ -18,9 +18,10 @@ public interface Survey extends Workflow<Survey.Star, String> {
 
   Signal<String> GO = Signal.of("go", String.class);
   WorkflowDeclaration<Star, String> NAMED =
-      WorkflowDeclaration.named(Star.class, String.class, Survey::run).signals(GO);
+      WorkflowDeclaration.named(Star.class, String.class, (flow, star) -> run(flow, star, "again")).signals(GO);
   WorkflowDeclaration<Star, String> INFERRED =
-      WorkflowDeclaration.of(Star.class, String.class, Survey::run).signals(GO).blockOnChangedArguments();
+      WorkflowDeclaration.of(Star.class, String.class, (flow, star) -> run(flow, star, "add-33554448")).signals(GO)
+          .blockOnChangedArguments();
 
   Future<Void> go();
 
@@ -42,7 +43,8 @@ public interface Survey extends Workflow<Survey.Star, String> {
         borough.deployService("inferred/*", Survey.class, () -> new Actor(INFERRED), new ActorOptions())).mapEmpty();
   }
 
-  private static String run(Flow flow, Star star) {
+  /** The last step repeats the call of the first one, and begins after the export. */
+  private static String run(Flow flow, Star star, String lastStep) {
     if (star.round == 0) {
       return flow.continueWith(new Star(1, star.radius, star.number, star.masses, star.orbits, star.notes));
     }
@@ -50,7 +52,9 @@ public interface Survey extends Workflow<Survey.Star, String> {
       flow.call("add-" + (long) distance, Catalog.class, "catalog/stars", catalog -> catalog.add(star, distance))
           .undo(catalog -> catalog.remove(star, 2e23)).await();
     }
-    return flow.signal(GO).await();
+    String outcome = flow.signal(GO).await();
+    flow.call(lastStep, Catalog.class, "catalog/stars", catalog -> catalog.add(star, 33_554_448f)).await();
+    return outcome;
   }
 
   /** Runs one of the declarations. */

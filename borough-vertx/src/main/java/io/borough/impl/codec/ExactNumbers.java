@@ -41,9 +41,11 @@ public final class ExactNumbers extends JsonParserDelegate {
     }
   }
 
-  /** Java writes a double's exponent without a plus sign, unlike that of a decimal. */
+  /** Only a double has an exponent without a sign, so no decimal that Java has written loses digits. */
   private static boolean isOfJava17(String text, BigDecimal exact, double rounded) {
-    return rounded != 0 && text.contains("E") && !text.contains("+") && exact.compareTo(Java17Digits.of(rounded)) == 0;
+    int exponent = text.indexOf('E') + 1;
+    return exponent > 0 && Character.isDigit(text.charAt(exponent)) && rounded != 0
+        && exact.compareTo(Java17Digits.of(rounded)) == 0;
   }
 
   static boolean hasExponent(String number) {

@@ -2,6 +2,7 @@ package io.borough.impl.codec;
 
 import static java.math.BigInteger.TEN;
 
+import io.vertx.core.buffer.Buffer;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -26,6 +27,16 @@ public final class Java17Digits {
 
   public static boolean areWanted() {
     return WANTED.isBound();
+  }
+
+  /** Returns false if Java 17 writes all numbers of some JSON as they are, because none has an exponent. */
+  public static boolean mayDifferIn(Buffer json) {
+    for (int i = 1; i < json.length(); i++) {
+      if (json.getByte(i) == 'E' && Character.isDigit(json.getByte(i - 1))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the decimal that Java 17 writes for a finite number other than zero. */

@@ -13,6 +13,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.impl.bytecode.Verdict.Passed;
+import io.borough.impl.codec.Java17Digits;
 import io.borough.impl.codec.MapKeys;
 import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.service.ServiceOperation;
@@ -38,8 +39,9 @@ public final class RecordedCall {
   private final Object[] arguments;
   private final Object returned;
   private final Passed passed;
-  private Encoded<Payload> request; // null, as the next two, while it can still be made of the arguments
+  private Encoded<Payload> request; // null, as the next three, while it can still be made of the arguments
   private Encoded<Buffer> normalized;
+  private Encoded<Buffer> normalizedOfJava17;
   private Encoded<Set<String>> mapKeys;
 
   RecordedCall(ServiceInterface service, Method called, Object[] arguments, Object returned, Passed passed) {
@@ -154,6 +156,9 @@ public final class RecordedCall {
     if (!ImmutableClasses.coverAll(arguments)) {
       encodeRequest();
       normalized = Encoded.now(this::normalizedArguments);
+      boolean mayDiffer = request.failure() == null && request.value().rawBody() instanceof JsonText json
+          && Java17Digits.mayDifferIn(json.bytes());
+      normalizedOfJava17 = mayDiffer ? Encoded.now(this::normalizedArgumentsOfJava17) : normalized;
       mapKeys = Encoded.now(this::mapKeys);
     }
   }
@@ -169,6 +174,12 @@ public final class RecordedCall {
   /** Returns a new buffer, or throws what the encoding has thrown. */
   public Buffer normalizedArguments() {
     return normalized != null ? normalized.get().copy() : JsonValues.toNormalized(arguments, method().arguments());
+  }
+
+  /** Returns a new buffer, or throws what the encoding has thrown. */
+  public Buffer normalizedArgumentsOfJava17() {
+    return normalizedOfJava17 != null ? normalizedOfJava17.get().copy()
+        : Java17Digits.during(() -> JsonValues.toNormalized(arguments, method().arguments()));
   }
 
   /** Returns a new set with the keys of the arguments' maps, or throws what the encoding has thrown. */

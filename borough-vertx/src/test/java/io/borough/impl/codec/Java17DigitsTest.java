@@ -2,10 +2,14 @@ package io.borough.impl.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.ServiceCall;
 import io.borough.codec.Codec;
 import io.borough.testing.UnitTest;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -15,6 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The expected values are those of {@code Float.toString} and {@code Double.toString} on OpenJDK 17. */
 @UnitTest
 class Java17DigitsTest {
+  interface Scale {
+    Future<Void> weigh(List<Double> masses);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"0.1", "-12.5", "1.0E7", "3.3554448E7", "1.07374182E9", "1.17549435E-38", "1.4E-45"})
   void aFloatHasTheDigitsOfJava17(String written) {
@@ -45,6 +53,24 @@ class Java17DigitsTest {
 
   private static double nextNumber(Random random) {
     return Math.scalb((double) (random.nextLong() >> random.nextInt(64) | 1), random.nextInt(160) - 100);
+  }
+
+  @Test
+  void aCallKeepsTheDigitsOfObjectsThatItsFunctionChangesLater() {
+    ServiceCall<Void> call = ServiceCall.of(Scale.class, scale -> {
+      List<Double> masses = new ArrayList<>(List.of(2e23));
+      Future<Void> weighed = scale.weigh(masses);
+      masses.set(0, 1.5);
+      return weighed;
+    });
+    assertThat(call.asCalled().normalizedArgumentsOfJava17()).hasToString("[[199999999999999980000000]]");
+    assertThat(call.normalizedArgumentsOfJava17()).hasToString("[[1.5]]");
+  }
+
+  @Test
+  void aSmallDecimalWithoutATypeKeepsItsDigits() {
+    assertThat(Codec.jsonArray().decode(Buffer.buffer("[5.9604644775390625E-8]")).getValue(0))
+        .isEqualTo(new BigDecimal("5.9604644775390625E-8"));
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.borough.workflows.impl;
 
 import io.borough.ServiceCall;
-import io.borough.error.RejectedException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What a task or a call is asked to do, in the form in which two replays compare it.
@@ -52,20 +51,25 @@ public record Arguments(String partition, Buffer json, String digest, Source sou
   }
 
   /**
-   * Returns these arguments of a call, unless only their digest on Java 17 is a stored one: then it returns them as
-   * Java 17 has written them, with other digits for some floating-point numbers.
+   * Returns the arguments of a call in the form of the first stored digest that fits: these, or those with the digits
+   * that Java 17 writes for floating-point numbers. Returns these if no digest fits.
+   *
+   * @param stored may have nulls
    */
-  public Arguments orOfJava17(ServiceCall<?> call, List<Instant> times, Predicate<String> isStored) {
-    if (isStored.test(digest)) {
-      return this;
+  public Arguments orOfJava17(ServiceCall<?> call, List<Instant> times, Stream<String> stored) {
+    Arguments former = null;
+    for (String each : (Iterable<String>) stored::iterator) {
+      if (digest.equals(each)) {
+        break;
+      } else if (former == null) {
+        former = of(new Source(call.method(), partition, call.argumentObjects(), times),
+            call.asCalled().normalizedArgumentsOfJava17());
+      }
+      if (former.digest.equals(each)) {
+        return former;
+      }
     }
-    try {
-      Arguments former =
-          of(new Source(call.method(), partition, call.argumentObjects(), times), call.normalizedArgumentsOfJava17());
-      return isStored.test(former.digest) ? former : this;
-    } catch (RejectedException e) { // the call's function has left objects without a JSON form, which no step has
-      return this;
-    }
+    return this;
   }
 
   public boolean isReusable() {

@@ -56,7 +56,7 @@ public final class NamedSteps implements StepMatching {
   public Arguments argumentsOf(StepRow wanted, ServiceCall<?> call, List<Instant> times) {
     StepRow row = byName.get(wanted.name);
     Arguments called = Arguments.of(call.asCalled(), wanted.partition, times, row == null ? null : row.arguments);
-    return row == null ? called : called.orOfJava17(call, times, digest -> digest.equals(row.digest));
+    return row == null ? called : called.orOfJava17(call, times, Stream.of(row.digest));
   }
 
   @Override

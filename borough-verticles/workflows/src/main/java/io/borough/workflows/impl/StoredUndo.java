@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The call that undoes a step, as it was when its arguments were first known.
@@ -51,8 +52,8 @@ public record StoredUndo(String method, String digest, Buffer arguments) {
 
   /** Returns whether this undo has a call's arguments as they were called, on this Java or on Java 17. */
   public boolean hasDigestOf(ServiceCall<?> call) {
-    return digest.equals(
-        Arguments.of(call.asCalled(), null, List.of(), null).orOfJava17(call, List.of(), digest::equals).digest());
+    Arguments called = Arguments.of(call.asCalled(), null, List.of(), null);
+    return digest.equals(called.orOfJava17(call, List.of(), Stream.of(digest)).digest());
   }
 
   public StoredUndo withoutArguments() {

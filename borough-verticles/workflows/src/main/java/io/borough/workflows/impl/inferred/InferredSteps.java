@@ -39,7 +39,7 @@ final class InferredSteps implements StepMatching {
 
   @Override
   public Arguments argumentsOf(StepRow wanted, ServiceCall<?> call, List<Instant> times) {
-    return matcher.argumentsOf(call, wanted.partition, times);
+    return matcher.argumentsOf(wanted, call, times);
   }
 
   @Override

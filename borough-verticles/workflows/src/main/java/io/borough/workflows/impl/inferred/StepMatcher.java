@@ -284,16 +284,21 @@ final class StepMatcher {
    * Returns the arguments of the method's next step, and throws what their encoding throws. Some releases store the
    * digest of the objects as the step's function has left them, so these count if the step in that place has them.
    */
-  Arguments argumentsOf(ServiceCall<?> call, String partition, List<Instant> times) {
+  Arguments argumentsOf(StepRow wanted, ServiceCall<?> call, List<Instant> times) {
     StepRow placed = count == stored.size() ? null : stored.get(count);
-    Arguments called = Arguments.of(call.asCalled(), partition, times, placed == null ? null : placed.arguments);
-    if (placed == null || placed.digest == null || placed.digest.equals(called.digest())) {
+    Arguments called = Arguments.of(call.asCalled(), wanted.partition, times, placed == null ? null : placed.arguments);
+    if (placed == null || placed.digest == null || !met.get(count) && placed.digest.equals(called.digest())) {
       return called;
     }
+    Stream<StepRow> candidates = Stream.concat(Stream.of(placed), stored.stream())
+        .filter(row -> !met.get(row.place) && row.hasNameOf(wanted) && row.hasTargetOf(wanted));
+    Arguments asStored = called.orOfJava17(call, times, candidates.map(row -> row.digest));
+    if (asStored != called || placed.digest.equals(called.digest()) || called.isReusable()) {
+      return asStored;
+    }
     try {
-      Arguments left = called.isReusable() ? called : Arguments.of(call, partition, times, null);
-      return left.digest().equals(placed.digest) ? left
-          : called.orOfJava17(call, times, digest -> stored.stream().anyMatch(row -> digest.equals(row.digest)));
+      Arguments left = Arguments.of(call, wanted.partition, times, null);
+      return left.digest().equals(placed.digest) ? left : called;
     } catch (RuntimeException e) { // the function has left objects without a JSON form, which no step has
       return called;
     }
