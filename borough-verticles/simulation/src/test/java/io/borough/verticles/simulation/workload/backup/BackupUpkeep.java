@@ -94,11 +94,12 @@ record BackupUpkeep(Users users, BackupHistory history, BackupOptions options) {
     }
   }
 
-  /** Waits for the next moment and the next backup of the schedules. Nobody may ask for one meanwhile. */
+  /** Waits for the next moment and the next backup of the schedules. No user may ask for one meanwhile. */
   void checkSchedules() {
-    await("backup", options.getEveryMs(), () -> ring().backups().complete());
+    await("backup", options.getEveryMs(), () -> ring().backups().complete(), false);
     long backups = history.everBackups.size();
-    await("moment", options.getLogEveryMs(), () -> ring().moments().complete());
+    // The request of a purge can outlast the purge, and wait behind backups. One moment serves all such requests.
+    await("moment", options.getLogEveryMs(), () -> ring().moments().complete(), true);
     if (options.getEveryMs() == 0) {
       assertThat(history.everBackups).as("the backups without a schedule").hasSize((int) backups);
     }
@@ -116,7 +117,7 @@ record BackupUpkeep(Users users, BackupHistory history, BackupOptions options) {
                 .isNullOrEmpty())));
   }
 
-  private void await(String kind, long everyMs, Supplier<RingBackups.Outcome> complete) {
+  private void await(String kind, long everyMs, Supplier<RingBackups.Outcome> complete, boolean mayBeRequested) {
     if (everyMs == 0) {
       return;
     }
@@ -126,6 +127,10 @@ record BackupUpkeep(Users users, BackupHistory history, BackupOptions options) {
     RingBackups.Outcome next = complete.get();
     assertThat(next.number()).as("the next scheduled %s", kind).isGreaterThan(last.number());
     boolean comesWithBackup = kind.equals("moment") && ring().backups().begun() == next.number();
+    if (mayBeRequested && !comesWithBackup && next.timeMs() - last.timeMs() < everyMs) {
+      await(kind, everyMs, complete, false);
+      return;
+    }
     assertThat(next.timeMs() - last.timeMs()).as("the milliseconds between one %s and the next", kind)
         .isBetween(comesWithBackup ? 0 : everyMs, everyMs + WORK_MS);
   }
