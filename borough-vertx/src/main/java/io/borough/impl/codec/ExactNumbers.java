@@ -9,7 +9,7 @@ import java.math.BigDecimal;
 
 /**
  * A parser for values without a declared type. A number with a fraction is a double as usual, unless the double would
- * be written as another number: then it is a {@link BigDecimal}. A double that Java 17 has stored stays a double.
+ * be written as another number: then it is a {@link BigDecimal}.
  */
 public final class ExactNumbers extends JsonParserDelegate {
   private static final int DOUBLE_DIGITS = 15; // a double keeps every decimal number of so many digits
@@ -34,18 +34,10 @@ public final class ExactNumbers extends JsonParserDelegate {
         return null;
       }
       BigDecimal exact = new BigDecimal(text);
-      return Double.isFinite(rounded)
-          && (exact.compareTo(new BigDecimal(written)) == 0 || isOfJava17(text, exact, rounded)) ? null : exact;
+      return Double.isFinite(rounded) && exact.compareTo(new BigDecimal(written)) == 0 ? null : exact;
     } catch (NumberFormatException e) {
       throw new JsonParseException(parser, "the number " + text + " is out of range", e);
     }
-  }
-
-  /** Only a double has an exponent without a sign, so no decimal that Java has written loses digits. */
-  private static boolean isOfJava17(String text, BigDecimal exact, double rounded) {
-    int exponent = text.indexOf('E') + 1;
-    return exponent > 0 && Character.isDigit(text.charAt(exponent)) && rounded != 0
-        && exact.compareTo(Java17Digits.of(rounded)) == 0;
   }
 
   static boolean hasExponent(String number) {

@@ -67,16 +67,10 @@ class Java17DigitsTest {
     assertThat(call.normalizedArgumentsOfJava17()).hasToString("[[1.5]]");
   }
 
-  @Test
-  void aSmallDecimalWithoutATypeKeepsItsDigits() {
-    assertThat(Codec.jsonArray().decode(Buffer.buffer("[5.9604644775390625E-8]")).getValue(0))
-        .isEqualTo(new BigDecimal("5.9604644775390625E-8"));
-  }
-
-  @Test
-  void aDoubleThatJava17HasStoredWithoutATypeIsStillADouble() {
-    Buffer stored = Buffer.buffer("[1.9999999999999998E23, 1.9999999999999998E+23, 1.9999999999999999E23]");
-    assertThat(Codec.jsonArray().decode(stored).getList().toArray())
-        .containsExactly(2e23, new BigDecimal("1.9999999999999998E+23"), new BigDecimal("1.9999999999999999E23"));
+  @ParameterizedTest
+  @ValueSource(strings = {"5.9604644775390625E-8", "1.9999999999999998E23"})
+  void aNumberWithoutATypeKeepsTheDigitsThatADoubleWouldChange(String written) {
+    assertThat(Codec.jsonArray().decode(Buffer.buffer("[" + written + "]")).getValue(0))
+        .isEqualTo(new BigDecimal(written));
   }
 }
