@@ -17,6 +17,10 @@
     <property name="hazelcast.merge.next.run.delay.seconds">1</property>
     <!-- By default an attempt to reach a lost host would delay that meeting, because TCP retries ever later. -->
     <property name="hazelcast.socket.connect.timeout.seconds">2</property>
+    <!-- By default a connection that a lost host has never answered would stall other connections for two hours. -->
+    <property name="hazelcast.socket.keep.idle">2</property>
+    <property name="hazelcast.socket.keep.interval">2</property>
+    <property name="hazelcast.socket.keep.count">3</property>
   </properties>
 
   <network>

@@ -129,6 +129,11 @@ final class HazelcastVertx {
     config.setProperty("hazelcast.heartbeat.interval.seconds", "1");
     config.setProperty("hazelcast.max.no.heartbeat.seconds", "5");
     config.setProperty("hazelcast.socket.connect.timeout.seconds", "2"); // later TCP waits seconds between its SYNs
+    // Until a new connection is answered, its writing thread spins and neglects its other connections. Such a
+    // connection has no heartbeats, so only TCP's probes keep it known to firewalls, and end it when its host is lost.
+    config.setProperty("hazelcast.socket.keep.idle", "2");
+    config.setProperty("hazelcast.socket.keep.interval", "2");
+    config.setProperty("hazelcast.socket.keep.count", "3");
     config.setProperty("hazelcast.operation.call.timeout.millis", Integer.toString(LostCalls.TIMEOUT_MS));
     config.setProperty("hazelcast.graceful.shutdown.max.wait", Integer.toString(HAND_OVER_SECONDS));
     config.setProperty("hazelcast.invocation.max.retry.count", "20"); // members that left need no more

@@ -23,4 +23,9 @@ class ApplicationOnHostsTest extends HostsContract {
   void everyAddressAnswersAfterTheFirewallsHaveForgottenBusyConnections() {
     survive(whole -> new ForgottenConnections(whole.preferredLeaderOf(2)));
   }
+
+  @Test
+  void aConnectionThatALostNodeHasNeverAnsweredIsClosed() {
+    survive(HostsContract::loseHangingNode);
+  }
 }

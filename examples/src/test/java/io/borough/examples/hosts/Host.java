@@ -121,6 +121,16 @@ final class Host {
     }
   }
 
+  /** Stops the process by SIGSTOP until it is killed. Its kernel still accepts connections. */
+  void hang() {
+    try {
+      Process signal = new ProcessBuilder("kill", "-STOP", Long.toString(process.pid())).start().onExit().join();
+      assertThat(signal.exitValue()).as("the exit code of kill").isZero();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   void kill() {
     if (process != null) {
       process.destroyForcibly().onExit().join();

@@ -16,4 +16,9 @@ class OwnHazelcastOnHostsTest extends HostsContract {
   void everyAddressAnswersAfterTheFirewallsHaveForgottenAllConnectionsOfANode() {
     survive(whole -> new ForgottenConnections(whole.preferredLeaderOf(2)));
   }
+
+  @Test
+  void aConnectionThatALostNodeHasNeverAnsweredIsClosed() {
+    survive(HostsContract::loseHangingNode);
+  }
 }

@@ -193,6 +193,11 @@ public final class Network implements AutoCloseable {
     unpowered.remove(index);
   }
 
+  /** Returns the open connections from a host to another's port, each as a line of {@code ss} with its counters. */
+  public List<String> connections(int from, int to, int port) {
+    return run(inside(from, "ss -HOtni state established dst " + address(to) + ":" + port)).lines().toList();
+  }
+
   /** What runs a command in a namespace. */
   public String[] command(int index) {
     // not "ip netns exec", which takes a copy of every mount along, so that a test's disk is not free when unmounted
