@@ -129,16 +129,12 @@ final class HazelcastVertx {
     config.setProperty("hazelcast.heartbeat.interval.seconds", "1");
     config.setProperty("hazelcast.max.no.heartbeat.seconds", "5");
     config.setProperty("hazelcast.socket.connect.timeout.seconds", "2"); // later TCP waits seconds between its SYNs
-    // Until a new connection is answered, its writing thread spins and neglects its other connections. Such a
-    // connection has no heartbeats, so only TCP's probes keep it known to firewalls, and end it when its host is lost.
-    config.setProperty("hazelcast.socket.keep.idle", "2");
-    config.setProperty("hazelcast.socket.keep.interval", "2");
-    config.setProperty("hazelcast.socket.keep.count", "3");
     config.setProperty("hazelcast.operation.call.timeout.millis", Integer.toString(LostCalls.TIMEOUT_MS));
     config.setProperty("hazelcast.graceful.shutdown.max.wait", Integer.toString(HAND_OVER_SECONDS));
     config.setProperty("hazelcast.invocation.max.retry.count", "20"); // members that left need no more
     config.setProperty("hazelcast.merge.first.run.delay.seconds", Integer.toString(RECONNECT_CHECK_SECONDS));
     config.setProperty("hazelcast.merge.next.run.delay.seconds", Integer.toString(RECONNECT_CHECK_SECONDS));
+    tolerateUnansweredConnections(config);
     config.getMetricsConfig().setEnabled(false); // unused, and collected every few seconds
     config.getSerializationConfig().setJavaSerializationFilterConfig(senderClasses());
     NetworkConfig network = config.getNetworkConfig();
@@ -149,6 +145,18 @@ final class HazelcastVertx {
     join.getMulticastConfig().setEnabled(false);
     HazelcastJoin.configure(config, endpoint.reachedText(), restarts, peers);
     return config;
+  }
+
+  /**
+   * Until a new connection is answered, Hazelcast's writing thread spins in its tasks, and never selects. So the other
+   * connections must write by tasks too, which only a system property can say. The new connection has no heartbeats:
+   * TCP's probes keep it known to firewalls, and end it when its host is lost.
+   */
+  private static void tolerateUnansweredConnections(Config config) {
+    System.getProperties().putIfAbsent("hazelcast.io.selectionKeyWakeupEnabled", "false");
+    config.setProperty("hazelcast.socket.keep.idle", "2");
+    config.setProperty("hazelcast.socket.keep.interval", "2");
+    config.setProperty("hazelcast.socket.keep.count", "3");
   }
 
   /**

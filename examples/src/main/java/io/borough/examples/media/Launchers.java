@@ -32,6 +32,9 @@ final class Launchers implements AutoCloseable {
       "-Dvertx.eventBus.options.clusterPingReplyInterval=3000", "-Dvertx.eventBus.options.connectTimeout=1000",
       "-Dvertx.eventBus.options.readIdleTimeout=6");
 
+  /** By default a member that hangs could stop the heartbeats between healthy members. */
+  private static final String HAZELCAST_FLAG = "-Dhazelcast.io.selectionKeyWakeupEnabled=false";
+
   private final Path folder;
   private final List<Integer> nodePorts;
   private final List<Integer> httpPorts;
@@ -86,6 +89,7 @@ final class Launchers implements AutoCloseable {
     Path file = Files.writeString(folder.resolve(name + ".json"), config.put("sensor", name).encodePrettily());
     List<String> command = java(folder);
     command.addAll(EVENT_BUS_FLAGS);
+    command.add(HAZELCAST_FLAG);
     command.addAll(List.of("-Dvertx.hazelcast.config=" + clusterFile(), "-Dmedia.host=" + HOST,
         "-Dmedia.port=" + hazelcastPort, "-Dmedia.members=" + String.join(",", addresses(hazelcastPorts)),
         VertxApplication.class.getName(), main.getName(), "--conf", file.toString(),

@@ -36,6 +36,7 @@ final class Blueprint {
 
   private final SetUp setUp;
   private final Map<Integer, String> releases = new HashMap<>(); // the class path of each host that runs one
+  private final List<String> jvmFlags = new ArrayList<>();
   private boolean hasTls;
   private boolean hasFirewalls = true;
   private int rareCount;
@@ -65,6 +66,12 @@ final class Blueprint {
 
   boolean hasRareAddresses() {
     return rareCount > 0;
+  }
+
+  /** Gives each process a further flag of its JVM. */
+  Blueprint withJvmFlag(String flag) {
+    jvmFlags.add(flag);
+    return this;
   }
 
   /** Has a host run the jars of a release. */
@@ -151,6 +158,7 @@ final class Blueprint {
     command.addAll(ForkedNode.java(classPath(index)));
     command.addAll(List.of("-Xmx256m", "-Djava.io.tmpdir=" + folder,
         "-Dorg.slf4j.simpleLogger.log.com.hazelcast.internal.cluster=info"));
+    command.addAll(jvmFlags);
     String configuration = Host.configurationIn(folder).toString();
     if (setUp.usesLauncher()) {
       command.addAll(List.of("@" + STARTER.resolve("cluster.options"),
