@@ -23,6 +23,7 @@ import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.tracing.TracingOptions;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Creates a clustered Vert.x over Hazelcast with explicit addresses and members: no multicast, no auto-detection. */
@@ -148,15 +149,15 @@ final class HazelcastVertx {
   }
 
   /**
-   * Until a new connection is answered, Hazelcast's writing thread spins in its tasks, and never selects. So the other
-   * connections must write by tasks too, which only a system property can say. The new connection has no heartbeats:
-   * TCP's probes keep it known to firewalls, and end it when its host is lost.
+   * Until a new connection is answered, Hazelcast's writing thread spins in its tasks, and never selects. Other
+   * connections then get their turn only if they write by tasks too, which only a system property can say. The new
+   * connection has no heartbeats: TCP's probes keep it known to firewalls, and end it when its host is lost. The
+   * application's system properties take precedence.
    */
   private static void tolerateUnansweredConnections(Config config) {
     System.getProperties().putIfAbsent("hazelcast.io.selectionKeyWakeupEnabled", "false");
-    config.setProperty("hazelcast.socket.keep.idle", "2");
-    config.setProperty("hazelcast.socket.keep.interval", "2");
-    config.setProperty("hazelcast.socket.keep.count", "3");
+    Map.of("hazelcast.socket.keep.idle", "2", "hazelcast.socket.keep.interval", "2", "hazelcast.socket.keep.count", "3")
+        .forEach((name, value) -> config.setProperty(name, System.getProperty(name, value)));
   }
 
   /**

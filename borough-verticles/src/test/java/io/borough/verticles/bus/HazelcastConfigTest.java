@@ -56,6 +56,17 @@ class HazelcastConfigTest {
     }
   }
 
+  @Test
+  void theApplicationsOwnKeepAliveTakesPrecedence() {
+    assertThat(new HazelcastProperties(config()).getInteger(ClusterProperty.SOCKET_KEEP_IDLE)).isEqualTo(2);
+    System.setProperty(ClusterProperty.SOCKET_KEEP_IDLE.getName(), "30");
+    try {
+      assertThat(new HazelcastProperties(config()).getInteger(ClusterProperty.SOCKET_KEEP_IDLE)).isEqualTo(30);
+    } finally {
+      System.clearProperty(ClusterProperty.SOCKET_KEEP_IDLE.getName());
+    }
+  }
+
   /** What vertx-hazelcast relies on comes from a file in its jar, which is not read either. */
   @Test
   void theStructuresOfVertxAreConfiguredAsItsOwnFileSays() throws IOException {

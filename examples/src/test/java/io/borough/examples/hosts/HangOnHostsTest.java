@@ -20,7 +20,7 @@ class HangOnHostsTest {
   /** Has the spinning thread serve every connection, and not one in three. */
   private static final String ONE_WRITING_THREAD = "-Dhazelcast.io.output.thread.count=1";
 
-  private static final Duration LENGTH = Duration.ofSeconds(45);
+  private static final Duration LENGTH = Duration.ofSeconds(40);
 
   @ParameterizedTest
   @EnumSource(names = {"OWN_HAZELCAST", "APPLICATION"})
@@ -28,9 +28,8 @@ class HangOnHostsTest {
   void hazelcastSuspectsNoHealthyMemberBesideAHangingOne(SetUp setUp) {
     try (Hosts hosts = new Hosts(new Blueprint(setUp).withJvmFlag(ONE_WRITING_THREAD))) {
       hosts.start();
-      Host hanging = hosts.dataHosts().stream().filter(host -> host != hosts.master()).findFirst().orElseThrow();
       List<String> before = suspicions(hosts);
-      hanging.hang();
+      Host hanging = hosts.hangNode();
       Drill.letPassUntil(System.currentTimeMillis() + LENGTH.toMillis());
       assertThat(suspicions(hosts)).filteredOn(line -> !before.contains(line)).isNotEmpty()
           .allMatch(line -> line.contains("Suspecting Member [" + hosts.addressOf(hanging) + "]"));

@@ -102,6 +102,21 @@ final class Hosts implements AutoCloseable {
     return all.stream().filter(host -> address.equals(Optional.of(addressOf(host)))).findFirst().orElse(all.get(0));
   }
 
+  /** Stops a data node that is not Hazelcast's master, waits until Hazelcast connects to it anew, and returns it. */
+  Host hangNode() {
+    Host node = dataHosts().stream().filter(host -> host != master()).findFirst().orElseThrow();
+    node.hang();
+    await("Hazelcast connects to " + node, () -> unansweredBy(node).isEmpty() ? List.of("none") : List.of());
+    return node;
+  }
+
+  /** Returns the connections of Hazelcast whose greeting a host has received, and has not answered. */
+  List<String> unansweredBy(Host silent) {
+    return all.stream()
+        .flatMap(host -> network.connections(host.index(), silent.index(), Blueprint.HAZELCAST_PORT).stream())
+        .filter(connection -> connection.contains(" bytes_sent:3 bytes_acked:4 ")).toList(); // the SYN and "HZC"
+  }
+
   /** Returns the host that leads a shard when the ring is settled. */
   Host preferredLeaderOf(int shard) {
     JsonArray shards = all.get(0).ring().orElseThrow().getJsonArray("shards");

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -65,14 +64,9 @@ abstract class HostsContract {
    * open, a thread of Hazelcast spins, and neglects its other connections. Returns the fault that restarts the node.
    */
   static Fault loseHangingNode(Hosts whole) {
-    Host lost = whole.dataHosts().stream().filter(host -> host != whole.master()).findFirst().orElseThrow();
-    Supplier<List<String>> unanswered = () -> whole.all().stream()
-        .flatMap(host -> whole.network().connections(host.index(), lost.index(), Blueprint.HAZELCAST_PORT).stream())
-        .filter(connection -> connection.contains(" bytes_sent:3 bytes_acked:4 ")).toList(); // the SYN and "HZC"
-    lost.hang();
-    whole.await("Hazelcast connects to " + lost, () -> unanswered.get().isEmpty() ? List.of("none") : List.of());
+    Host lost = whole.hangNode();
     whole.network().isolate(lost.index());
-    whole.await("the unanswered connections to " + lost + " are closed", unanswered);
+    whole.await("the unanswered connections to " + lost + " are closed", () -> whole.unansweredBy(lost));
     whole.network().heal();
     return new PowerCut(List.of(lost));
   }
