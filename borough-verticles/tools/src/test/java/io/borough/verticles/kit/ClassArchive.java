@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.rocksdb.RocksDB;
@@ -30,7 +31,7 @@ import org.rocksdb.util.Environment;
  * test that forks a node, unless the build has packaged its distribution already; where they cannot be made, nodes
  * start without them. So do the few nodes of the first tier. Thread: any, and any process.
  *
- * @see <a href="https://docs.oracle.com/en/java/javase/17/vm/class-data-sharing.html">Class data sharing</a>
+ * @see <a href="https://docs.oracle.com/en/java/javase/25/vm/class-data-sharing.html">Class data sharing</a>
  */
 final class ClassArchive {
   private static final long MAKE_SECONDS = 120;
@@ -52,10 +53,17 @@ final class ClassArchive {
     if (PACKAGED != null) {
       return PACKAGED + File.separator + "*" + File.pathSeparator + System.getProperty("java.class.path");
     }
-    List<String> parts = new ArrayList<>(all().filter(ClassArchive::isJar).toList());
-    mainFolders().map(ClassArchive::jarOf).filter(Files::exists).forEach(jar -> parts.add(jar.toString()));
-    all().filter(part -> !isJar(part)).forEach(parts::add);
-    return String.join(File.pathSeparator, parts);
+    return joined(Stream.concat(jars(), all().filter(part -> !isJar(part))));
+  }
+
+  /** Returns the class path that writes the archive. A JVM refuses an archive whose class path had a folder. */
+  private static Stream<String> jars() {
+    return Stream.concat(all().filter(ClassArchive::isJar),
+        mainFolders().map(ClassArchive::jarOf).filter(Files::exists).map(Path::toString));
+  }
+
+  private static String joined(Stream<String> parts) {
+    return parts.collect(Collectors.joining(File.pathSeparator));
   }
 
   /** A distribution is this build's when the tests run with the jars from which it was made. */
@@ -132,8 +140,11 @@ final class ClassArchive {
     }
     Files.createDirectories(FOLDER);
     for (Path classes : mainFolders().filter(each -> !Files.exists(jarOf(each))).toList()) {
-      ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, "--create", "--no-compress",
-          "--file=" + jarOf(classes), "-C", classes.toString(), "io"); // no resources: those of the tests come first
+      List<String> arguments = new ArrayList<>(List.of("--create", "--no-compress", "--file=" + jarOf(classes)));
+      Stream.of("io", "META-INF/services") // no other resources: those of the tests come first
+          .filter(part -> Files.exists(classes.resolve(part)))
+          .forEach(part -> arguments.addAll(List.of("-C", classes.toString(), part)));
+      ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, arguments.toArray(String[]::new));
     }
     String name = Environment.getJniLibraryFileName("rocksdb");
     try (InputStream library = RocksDB.class.getResourceAsStream("/" + name)) {
@@ -151,7 +162,8 @@ final class ClassArchive {
   private static void exercise(List<String> flags) throws IOException {
     Path folder = Files.createTempDirectory(FOLDER, "nodes-");
     try (LocalCluster cluster = new LocalCluster(folder);
-        ForkedNode node = new ForkedNode(folder, List.of("-Xmx256m"), List.of("--http-port", "0")).archived(flags)) {
+        ForkedNode node = new ForkedNode(folder, List.of("-Xmx256m"), List.of("--http-port", "0"))) {
+      node.running(joined(jars())).archived(flags);
       cluster.add(cluster.options(0).setTransport(BoroughOptions.DEFAULT_TRANSPORT).setShards(1));
       HttpApi api = node.launch("--base", cluster.options(1).getBase().get(0)).awaitReady().api();
       Awaitility.await().pollInSameThread().atMost(MAKE_SECONDS, TimeUnit.SECONDS).until(() -> api.ring().isSettled());
