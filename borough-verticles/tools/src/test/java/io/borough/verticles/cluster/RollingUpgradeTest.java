@@ -117,7 +117,8 @@ class RollingUpgradeTest {
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void aClusterOfLevel13KeepsTheKeysOfNamedStepsAfterItsUpgradeAndARestore() throws URISyntaxException {
     try (ForkedCluster cluster = new ForkedCluster(folder, "--backup-to", backups.toString()).onSockets()) {
-      ForkedNode node = cluster.make().running(withTestClasses(PreviousBuild.RELEASE)).withMain(KeyedOrder.Actor.class);
+      ForkedNode node =
+          cluster.make().running(withTestClasses(PreviousBuild.RELEASE_13_1)).withMain(KeyedOrder.Actor.class);
       cluster.start(List.of(node));
       Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
       await(client.admin().backup());

@@ -17,8 +17,11 @@ import java.util.stream.Stream;
  * of a distribution that is built already. Thread: the test's.
  */
 public enum PreviousBuild {
-  /** The newest release, 13.1, which has feature level 13. */
-  RELEASE("95a22771", "borough.previousBuild"),
+  /** The newest release, 14.0, which has feature level 14. */
+  RELEASE("987cc1bb", "borough.previousBuild"),
+
+  /** The release 13.1, the last with feature level 13. */
+  RELEASE_13_1("95a22771", "borough.buildOfRelease131"),
 
   /** The first release of feature level 13, which has no named workflows, exchanges or growing windows. */
   LEVEL_13("3d3bd62e", "borough.buildOfLevel13"),
