@@ -48,9 +48,10 @@
     <spotless.check.skip>${linters.skip}</spotless.check.skip>
 
     <!-- What runs. Vert.x is published unevenly: this is the newest release that has every module used here. It
-         chooses Netty and Jackson, since an application gets their other halves through vertx-core. It also chooses
-         Hazelcast, which must stay 5.6: members of different minor versions do not join, so no upgrade could roll. -->
+         chooses Netty and Jackson, since an application gets their other halves through vertx-core. -->
     <vertx.version>5.2.3</vertx.version>
+    <!-- Members of different minor versions do not join, so a new one needs a stop of all nodes on the event bus. -->
+    <hazelcast.version>5.7.0</hazelcast.version>
     <!-- The version that vertx-micrometer-metrics brings to an application: the registry must be of the same. -->
     <micrometer.version>1.17.2</micrometer.version>
     <!-- Check each row of docs/internals/ratis.md with another version. -->
@@ -162,6 +163,11 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.hazelcast</groupId>
+        <artifactId>hazelcast</artifactId>
+        <version>${hazelcast.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

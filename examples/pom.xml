@@ -179,7 +179,7 @@
           </java>
         </configuration>
       </plugin>
-      <!-- For the JVMs that ForcedLibrariesTest starts: the versions that Spring Boot 3.5 and 4.2 choose. -->
+      <!-- For the JVMs that ForcedLibrariesTest starts: Spring Boot 3.5's Netty, and the Hazelcast of Borough 14. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -211,12 +211,7 @@
                 <artifactItem>
                   <groupId>com.hazelcast</groupId>
                   <artifactId>hazelcast</artifactId>
-                  <version>5.5.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.hazelcast</groupId>
-                  <artifactId>hazelcast</artifactId>
-                  <version>5.7.0</version>
+                  <version>5.6.0</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

@@ -76,7 +76,7 @@ final class HazelcastJoin extends TcpIpConfig implements LifecycleListener, Haze
    */
   static void configure(Config config, String own, boolean restarts, Supplier<List<String>> peers) {
     HazelcastJoin join = new HazelcastJoin(own, restarts, peers);
-    config.getNetworkConfig().getJoin().setTcpIpConfig(join.setEnabled(true));
+    config.getAdvancedNetworkConfig().getJoin().setTcpIpConfig(join.setEnabled(true));
     config.addListenerConfig(new ListenerConfig(join));
   }
 

@@ -1,23 +1,14 @@
 package io.borough.verticles.bus;
 
 import io.borough.error.ErrorCode;
-import io.borough.verticles.logging.EscapingLogger;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.Properties;
-import org.slf4j.Logger;
+import java.util.Arrays;
 
 /** Finds out which Hazelcast is on the class path. An application whose nodes use sockets may exclude it. */
 public final class HazelcastLibrary {
-  /** The version that the root pom's Vert.x brings. */
-  private static final String TESTED = "5.6.0";
-  private static final String UNKNOWN = "of an unknown version";
-  private static final Logger LOG = EscapingLogger.of(HazelcastLibrary.class);
+  /** The version in the root pom. Those before 5.7 have CVE-2026-107725 and CVE-2026-107726. */
+  private static final String TESTED = "5.7.0";
   private static final boolean PRESENT = has("com/hazelcast/core/HazelcastInstance.class")
       && has("io/vertx/spi/cluster/hazelcast/HazelcastClusterManager.class");
-
-  /** This node's version, for a message. */
-  static final String VERSION = version();
 
   private HazelcastLibrary() {}
 
@@ -31,38 +22,33 @@ public final class HazelcastLibrary {
   }
 
   /**
-   * Checks that a node can create a clustered Vert.x. Call it before {@link OwnVertx} is used.
+   * Checks that Borough can build a clustered Vert.x. Call it before a class that imports Hazelcast is used.
    *
-   * @throws io.borough.error.RejectedException {@code PROVIDER_MISSING}
+   * @throws io.borough.error.RejectedException {@code PROVIDER_MISSING}; {@code UNSUPPORTED} for a version before 5.7
    */
   public static void require() {
     if (!PRESENT) {
-      throw ErrorCode.PROVIDER_MISSING.failure("transport: a node that creates its own Vert.x needs Hazelcast for the"
-          + " event bus, and io.vertx:vertx-hazelcast or com.hazelcast:hazelcast is not on the class path. Add them, or"
-          + " set transport to SOCKETS on every node");
+      throw ErrorCode.PROVIDER_MISSING.failure("transport: the clustered event bus needs Hazelcast, and"
+          + " io.vertx:vertx-hazelcast or com.hazelcast:hazelcast is not on the class path. Add them, or set transport"
+          + " to SOCKETS on every node");
+    }
+    if (Arrays.compare(majorAndMinor(version()), majorAndMinor(TESTED)) < 0) {
+      throw ErrorCode.UNSUPPORTED.failure("the class path has Hazelcast " + version() + ", which lets anybody who"
+          + " reaches its port run code in this process. Use com.hazelcast:hazelcast " + TESTED + " (with Spring Boot's"
+          + " parent, set the Maven property hazelcast.version), or set transport to SOCKETS on every node");
     }
   }
 
-  /** Warns of another minor version. It is not refused, because a cluster runs whose nodes all have it. */
-  static void warnOfOtherVersion() {
-    if (!VERSION.equals(UNKNOWN) && !VERSION.startsWith(TESTED.substring(0, TESTED.lastIndexOf('.') + 1))) {
-      LOG.warn("The class path has Hazelcast {}, and Borough was tested with {}. Nodes of different minor versions"
-          + " cannot join each other. With Spring Boot's parent set the Maven property hazelcast.version to {}, or set"
-          + " transport to SOCKETS; either change needs all nodes stopped", VERSION, TESTED, TESTED);
-    }
+  private static int[] majorAndMinor(String version) {
+    return Arrays.stream(version.split("\\D")).limit(2).mapToInt(Integer::parseInt).toArray();
   }
 
-  /** Reads Maven's file in the jar, which a fat jar may lack. */
-  private static String version() {
-    Properties facts = new Properties();
-    try (InputStream file =
-        HazelcastLibrary.class.getResourceAsStream("/META-INF/maven/com.hazelcast/hazelcast/pom.properties")) {
-      if (file != null) {
-        facts.load(file);
-      }
-    } catch (IOException e) {
-      return UNKNOWN;
+  /** Returns the version, which is read by reflection because the compiler would copy the constant. */
+  static String version() {
+    try {
+      return (String) Class.forName("com.hazelcast.instance.GeneratedBuildProperties").getField("VERSION").get(null);
+    } catch (ReflectiveOperationException e) {
+      throw ErrorCode.UNSUPPORTED.failure("the version of Hazelcast cannot be read: " + e, e);
     }
-    return facts.getProperty("version", UNKNOWN);
   }
 }

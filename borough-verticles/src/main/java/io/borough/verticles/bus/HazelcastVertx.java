@@ -1,11 +1,11 @@
 package io.borough.verticles.bus;
 
+import com.hazelcast.config.AdvancedNetworkConfig;
 import com.hazelcast.config.Config;
-import com.hazelcast.config.JavaSerializationFilterConfig;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MultiMapConfig;
-import com.hazelcast.config.NetworkConfig;
+import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.spi.MemberAddressProvider;
 import io.borough.impl.security.CertificateFiles;
@@ -23,7 +23,6 @@ import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.tracing.TracingOptions;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /** Creates a clustered Vert.x over Hazelcast with explicit addresses and members: no multicast, no auto-detection. */
@@ -118,7 +117,8 @@ final class HazelcastVertx {
     for (String map : List.of("__vertx.haInfo", "__vertx.nodeInfo")) { // as in vertx-hazelcast's default-cluster.xml
       config.addMapConfig(new MapConfig(map).setBackupCount(1));
     }
-    config.addMultiMapConfig(new MultiMapConfig("__vertx.subs").setBackupCount(1)
+    // After a merge each registration could wait 5 s for its backup, and Vert.x makes one at a time.
+    config.addMultiMapConfig(new MultiMapConfig("__vertx.subs").setBackupCount(0).setAsyncBackupCount(1)
         .setValueCollectionType(MultiMapConfig.ValueCollectionType.SET));
     config.setProperty("hazelcast.phone.home.enabled", "false");
     config.setProperty("hazelcast.logging.type", "slf4j");
@@ -129,17 +129,15 @@ final class HazelcastVertx {
     config.setProperty("hazelcast.connect.all.wait.seconds", "0"); // a member that has joined would sleep for a second
     config.setProperty("hazelcast.heartbeat.interval.seconds", "1");
     config.setProperty("hazelcast.max.no.heartbeat.seconds", "5");
-    config.setProperty("hazelcast.socket.connect.timeout.seconds", "2"); // later TCP waits seconds between its SYNs
     config.setProperty("hazelcast.operation.call.timeout.millis", Integer.toString(LostCalls.TIMEOUT_MS));
     config.setProperty("hazelcast.graceful.shutdown.max.wait", Integer.toString(HAND_OVER_SECONDS));
     config.setProperty("hazelcast.invocation.max.retry.count", "20"); // members that left need no more
     config.setProperty("hazelcast.merge.first.run.delay.seconds", Integer.toString(RECONNECT_CHECK_SECONDS));
     config.setProperty("hazelcast.merge.next.run.delay.seconds", Integer.toString(RECONNECT_CHECK_SECONDS));
-    tolerateUnansweredConnections(config);
     config.getMetricsConfig().setEnabled(false); // unused, and collected every few seconds
-    config.getSerializationConfig().setJavaSerializationFilterConfig(senderClasses());
-    NetworkConfig network = config.getNetworkConfig();
-    network.setPort(endpoint.bound().getPort()).setPortAutoIncrement(false);
+    KnownClasses.restrict(config);
+    AdvancedNetworkConfig network = config.getAdvancedNetworkConfig().setEnabled(true)
+        .setMemberEndpointConfig(membersOnly(endpoint.bound().getPort()));
     network.getMemberAddressProviderConfig().setEnabled(true).setImplementation(new Addresses(endpoint));
     JoinConfig join = network.getJoin();
     join.getAutoDetectionConfig().setEnabled(false);
@@ -149,27 +147,14 @@ final class HazelcastVertx {
   }
 
   /**
-   * Until a new connection is answered, Hazelcast's writing thread spins in its tasks, and never selects. Other
-   * connections then get their turn only if they write by tasks too, which only a system property can say. The new
-   * connection has no heartbeats: TCP's probes keep it known to firewalls, and end it when its host is lost. The
-   * application's system properties take precedence.
+   * Returns Hazelcast's only endpoint. The default one also serves Hazelcast's clients, and its writing thread spins
+   * until a new connection is answered. Such a connection has no heartbeats: TCP's probes keep it known to firewalls,
+   * and end it when its host is lost.
    */
-  private static void tolerateUnansweredConnections(Config config) {
-    System.getProperties().putIfAbsent("hazelcast.io.selectionKeyWakeupEnabled", "false");
-    Map.of("hazelcast.socket.keep.idle", "2", "hazelcast.socket.keep.interval", "2", "hazelcast.socket.keep.count", "3")
-        .forEach((name, value) -> config.setProperty(name, System.getProperty(name, value)));
-  }
-
-  /**
-   * Returns the classes of which others may send objects: those of Hazelcast, of Vert.x's use of it, and of failures.
-   * Any member could otherwise have this one run code of whatever is on the class path.
-   */
-  private static JavaSerializationFilterConfig senderClasses() {
-    JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig().setDefaultsDisabled(true);
-    filter.getWhitelist().addPrefixes("io.vertx.", "com.hazelcast.", "java.lang.", "java.util.", "java.io.",
-        "java.net.", "java.math.", "java.time.", "[");
-    filter.getBlacklist().addPrefixes("java.lang.reflect.", "java.lang.invoke.");
-    return filter;
+  private static ServerSocketEndpointConfig membersOnly(int port) {
+    return new ServerSocketEndpointConfig().setPort(port).setPortAutoIncrement(false)
+        .setSocketConnectTimeoutSeconds(2) // later TCP waits seconds between its SYNs
+        .setSocketKeepIdleSeconds(2).setSocketKeepIntervalSeconds(2).setSocketKeepCount(3);
   }
 
   /** Tells Hazelcast which address to bind and which one to tell others, instead of having it search the interfaces. */

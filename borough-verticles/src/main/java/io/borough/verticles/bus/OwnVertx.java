@@ -79,7 +79,6 @@ public final class OwnVertx implements VertxSource {
    * @param peers host:port of the nodes to join; names are resolved each time Hazelcast searches for nodes
    */
   public Future<Vertx> open(int portBefore, int busPortBefore, List<String> peers) {
-    HazelcastLibrary.warnOfOtherVersion();
     return open(portBefore, busPortBefore, peers, ATTEMPTS);
   }
 
@@ -151,11 +150,10 @@ public final class OwnVertx implements VertxSource {
       return ErrorCode.ADDRESS_IN_USE.failure("port or busPort: " + Failures.messageOf(cause), cause);
     }
     if (cause instanceof IllegalStateException && "Node failed to start!".equals(cause.getMessage())) {
-      return ErrorCode.UNSUPPORTED.failure("the nodes at " + peers + " do not let this node join: their Hazelcast is "
-          + "configured differently, or of another minor version than this node's Hazelcast " + HazelcastLibrary.VERSION
-          + " (with Spring Boot's parent, the Maven property hazelcast.version chooses it). "
-          + "Hazelcast's log says how; an \"Incompatible partition count\" of 31 is that of "
-          + "nodes of an earlier version of Borough, which this version cannot run beside", cause);
+      return ErrorCode.UNSUPPORTED.failure("the members at " + peers + " refuse this one, which has Hazelcast "
+          + HazelcastLibrary.version() + ". They have another minor version of Hazelcast, as Borough 14 and earlier"
+          + " releases do, or another configuration; Hazelcast's log says which. To upgrade a cluster on the event"
+          + " bus, stop all of its nodes, clients and other members, and then start them with the new version", cause);
     }
     String why = Failures.messageOf(root);
     return ErrorCode.UNAVAILABLE.failure("the node's Vert.x did not start: "

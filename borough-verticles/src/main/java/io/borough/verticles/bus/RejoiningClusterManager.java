@@ -4,6 +4,8 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
@@ -335,7 +337,7 @@ final class RejoiningClusterManager implements ClusterManager, OverHazelcast {
 
   @Override
   public <K, V> void getAsyncMap(String name, Completable<AsyncMap<K, V>> found) {
-    now.getAsyncMap(name, found);
+    found.fail(noSharedData());
   }
 
   @Override
@@ -345,11 +347,18 @@ final class RejoiningClusterManager implements ClusterManager, OverHazelcast {
 
   @Override
   public void getLockWithTimeout(String name, long timeout, Completable<Lock> found) {
-    now.getLockWithTimeout(name, timeout, found);
+    found.fail(noSharedData());
   }
 
   @Override
   public void getCounter(String name, Completable<Counter> found) {
-    now.getCounter(name, found);
+    found.fail(noSharedData());
+  }
+
+  /** Hazelcast would send the values in the clear to any member, and load the classes that they name. */
+  private static BoroughException noSharedData() {
+    return ErrorCode.UNSUPPORTED.failure("vertx.sharedData() has no cluster-wide maps, counters or locks on a Vert.x"
+        + " that Borough builds, because Hazelcast neither protects them nor keeps them right in a network partition."
+        + " Use BoroughSharedData of io.borough:borough-cluster, or getLocalAsyncMap, getLocalCounter and getLocalLock");
   }
 }

@@ -1,6 +1,5 @@
 package io.borough.verticles.logging;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,7 @@ import org.slf4j.helpers.SubstituteLogger;
  * is left alone when the application has set a level for it or for a package above it, and none is made to log more
  * than the root logger does.
  *
- * <p>Thread: any that may read a file of the class path.
+ * <p>Thread: any.
  *
  * @see "docs/reference/logs.md"
  */
@@ -40,6 +39,7 @@ public enum LibraryLogs {
    */
   HAZELCAST(
       new Default("com.hazelcast", Level.WARN),
+      new Default(LibraryLogs.HAZELCAST_FACTORY, Level.ERROR),
       new Default("com.hazelcast.spi.impl.operationservice", Level.ERROR),
       new Default("com.hazelcast.spi.impl.eventservice.impl.operations", Level.ERROR), // repeated as members join
       new Default("io.vertx.core.eventbus.impl.clustered.ClusteredEventBus", Level.ERROR),
@@ -57,6 +57,12 @@ public enum LibraryLogs {
    */
   private static final Default GRPC_SERVER =
       new Default("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerHandler", Level.ERROR);
+
+  /**
+   * Asks for JVM flags that speed up what Borough does not use. It logs through java.util.logging unless a system
+   * property names another backend.
+   */
+  private static final String HAZELCAST_FACTORY = "com.hazelcast.instance.impl.HazelcastInstanceFactory";
 
   private static final Logger LOG = EscapingLogger.of(LibraryLogs.class);
 
@@ -90,7 +96,9 @@ public enum LibraryLogs {
     Optional<LogBackend> backend = LogBackend.of(LoggerFactory.getILoggerFactory());
     try {
       if (this == RATIS && !(backend.isPresent() && wantsGrpcWarnings(backend.get()))) {
-        quietGrpc();
+        quietJavaLogging(GRPC_SERVER.logger());
+      } else if (this == HAZELCAST) {
+        quietJavaLogging(HAZELCAST_FACTORY);
       }
       if (backend.isPresent()) {
         setLevels(backend.get(), defaults);
@@ -100,7 +108,7 @@ public enum LibraryLogs {
       } else {
         advise(LoggerFactory.getILoggerFactory().getClass().getName() + " is not known");
       }
-    } catch (ReflectiveOperationException | IOException | RuntimeException | LinkageError e) { // another version
+    } catch (ReflectiveOperationException | RuntimeException | LinkageError e) { // another version
       advise(e.toString());
     }
   }
@@ -112,20 +120,20 @@ public enum LibraryLogs {
     }
   }
 
-  private static boolean wantsGrpcWarnings(LogBackend backend) throws ReflectiveOperationException, IOException {
+  private static boolean wantsGrpcWarnings(LogBackend backend) throws ReflectiveOperationException {
     return isConfigured(backend, GRPC_SERVER.logger()) && LoggerFactory.getLogger(GRPC_SERVER.logger()).isWarnEnabled();
   }
 
-  private static synchronized void quietGrpc() throws ReflectiveOperationException, IOException {
+  private static synchronized void quietJavaLogging(String logger) throws ReflectiveOperationException {
     LogBackend backend = new LogBackend.JavaLogging();
     if (java.util.logging.Logger.getLogger("").isLoggable(java.util.logging.Level.WARNING)
-        && !isConfigured(backend, GRPC_SERVER.logger())) {
-      backend.setLevel(GRPC_SERVER.logger(), GRPC_SERVER.level());
+        && !isConfigured(backend, logger)) {
+      backend.setLevel(logger, Level.ERROR);
     }
   }
 
   private static synchronized void setLevels(LogBackend backend, List<Default> defaults)
-      throws ReflectiveOperationException, IOException {
+      throws ReflectiveOperationException {
     Logger root = LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
     List<Default> missing = new ArrayList<>(); // found first: a level that is set here looks like the application's
     for (Default each : defaults) {
@@ -138,8 +146,7 @@ public enum LibraryLogs {
     }
   }
 
-  private static boolean isConfigured(LogBackend backend, String logger)
-      throws ReflectiveOperationException, IOException {
+  private static boolean isConfigured(LogBackend backend, String logger) throws ReflectiveOperationException {
     int dot = logger.lastIndexOf('.');
     return backend.hasLevel(logger) || dot > 0 && isConfigured(backend, logger.substring(0, dot));
   }

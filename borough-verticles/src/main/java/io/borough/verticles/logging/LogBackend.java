@@ -1,12 +1,9 @@
 package io.borough.verticles.logging;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import org.slf4j.ILoggerFactory;
@@ -21,7 +18,7 @@ import org.slf4j.event.Level;
  */
 interface LogBackend {
   /** Returns whether a logger has a level of its own, and not only an inherited one. */
-  boolean hasLevel(String logger) throws ReflectiveOperationException, IOException;
+  boolean hasLevel(String logger) throws ReflectiveOperationException;
 
   /** Sets the level of a logger, which those below it inherit. The level is INFO, WARN or ERROR. */
   void setLevel(String logger, Level level) throws ReflectiveOperationException;
@@ -45,20 +42,25 @@ interface LogBackend {
     private static final String KEY = "org.slf4j.simpleLogger.log.";
 
     @Override
-    public boolean hasLevel(String logger) throws IOException {
-      Properties settings = new Properties();
-      ClassLoader resources = Objects.requireNonNullElse(Thread.currentThread().getContextClassLoader(), loader);
-      try (InputStream file = resources.getResourceAsStream("simplelogger.properties")) {
-        if (file != null) {
-          settings.load(file);
-        }
-      }
-      return System.getProperty(KEY + logger) != null || settings.containsKey(KEY + logger);
+    public boolean hasLevel(String logger) throws ReflectiveOperationException {
+      return System.getProperty(KEY + logger) != null || settings().containsKey(KEY + logger);
     }
 
     @Override
-    public void setLevel(String logger, Level level) {
-      System.setProperty(KEY + logger, level.name());
+    public void setLevel(String logger, Level level) throws ReflectiveOperationException {
+      settings().setProperty(KEY + logger, level.name());
+    }
+
+    /** Returns what it has read from its file. */
+    private Properties settings() throws ReflectiveOperationException {
+      Object configuration = read(loader.loadClass("org.slf4j.simple.SimpleLogger"), "CONFIG_PARAMS", null);
+      return (Properties) read(configuration.getClass(), "properties", configuration);
+    }
+
+    private static Object read(Class<?> type, String name, Object owner) throws ReflectiveOperationException {
+      Field field = type.getDeclaredField(name);
+      field.setAccessible(true);
+      return field.get(owner);
     }
 
     @Override

@@ -4,8 +4,17 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.hazelcast.client.HazelcastClient;
+import com.hazelcast.client.config.ClientConfig;
 import com.hazelcast.cluster.Member;
+import com.hazelcast.config.SerializationConfig;
+import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import com.hazelcast.nio.serialization.DataSerializable;
+import com.hazelcast.nio.serialization.genericrecord.GenericRecord;
 import io.borough.options.BoroughOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.Certificates;
@@ -19,6 +28,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
@@ -27,6 +37,7 @@ import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import io.vertx.spi.cluster.hazelcast.impl.ConversionUtils;
 import java.io.Serializable;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +45,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,17 +109,57 @@ class BusStrangersTest {
   /** A task of a member runs in whichever other member it names. */
   @Test
   void aMemberRunsNoTaskOfAStrangers() {
-    HazelcastClusterManager manager = manager();
-    Vertx stranger = await(Vertx.builder().withClusterManager(manager).buildClustered());
+    asStranger((hazelcast, other) -> assertThatThrownBy(() -> hazelcast.getExecutorService("tasks")
+        .submitToMember(new Task(), other).get(30, TimeUnit.SECONDS)).hasStackTraceContaining("is not allowed"));
+    assertThat(TASKS).hasValue(0);
+  }
+
+  /** Hazelcast's filter does not cover this format. */
+  @Test
+  void aMemberCreatesNoObjectOfAForeignClassInHazelcastsOwnFormat() {
+    asStranger((hazelcast, other) -> assertThatThrownBy(() -> hazelcast.getExecutorService("tasks")
+        .submitToMember(new DataTask(), other).get(30, TimeUnit.SECONDS)).hasStackTraceContaining("is not allowed"));
+    assertThat(TASKS).hasValue(0);
+  }
+
+  /** Any class that is not serializable travels in the compact format. */
+  @Test
+  void aMemberCreatesNoObjectOfAForeignClassInTheCompactFormat() {
+    asStranger((hazelcast, other) -> hazelcast.getMap("values").put("key", new Plain(7)));
+    assertThat(hazelcastOfNode().getMap("values").get("key")).isInstanceOf(GenericRecord.class);
+  }
+
+  /** The holder creates an object of whichever class it names, by a loader of its own. */
+  @Test
+  void aMemberDoesNotReadTheValuesOfVertxsSharedMaps() {
+    asStranger((hazelcast, other) ->
+        hazelcast.getMap("held").put("key", new ConversionUtils().<Object>convertParam(new JsonObject())));
+    IMap<String, Object> values = hazelcastOfNode().getMap("held");
+    assertThatThrownBy(() -> values.get("key")).hasStackTraceContaining("is not allowed");
+  }
+
+  @Test
+  void aClientOfHazelcastIsNotServed() {
+    ClientConfig client = new ClientConfig().setClusterName(CLUSTER).setProperty("hazelcast.logging.type", "none");
+    client.getNetworkConfig().addAddress("127.0.0.1:" + node.port()).getAutoDetectionConfig().setEnabled(false);
+    client.getConnectionStrategyConfig().getConnectionRetryConfig().setClusterConnectTimeoutMillis(0);
+    assertThatThrownBy(() -> HazelcastClient.newHazelcastClient(client).shutdown())
+        .hasMessageContaining("Unable to connect to any cluster");
+  }
+
+  private static HazelcastInstance hazelcastOfNode() {
+    return ((RejoiningClusterManager) ((VertxInternal) sender).clusterManager()).current().getHazelcastInstance();
+  }
+
+  /** Runs a step on a member that restricts no class, and gives it the node's member. */
+  private static void asStranger(BiConsumer<HazelcastInstance, Member> step) {
+    HazelcastInstance hazelcast = Hazelcast.newHazelcastInstance(
+        manager().getConfig().setSerializationConfig(new SerializationConfig()).setClassLoader(null));
     try {
-      HazelcastInstance hazelcast = manager.getHazelcastInstance();
-      Member victim =
-          hazelcast.getCluster().getMembers().stream().filter(each -> !each.localMember()).findFirst().get();
-      assertThatThrownBy(() -> hazelcast.getExecutorService("tasks").submitToMember(new Task(), victim)
-          .get(30, TimeUnit.SECONDS)).hasStackTraceContaining("is not allowed");
-      assertThat(TASKS).hasValue(0);
+      step.accept(hazelcast,
+          hazelcast.getCluster().getMembers().stream().filter(each -> !each.localMember()).findFirst().orElseThrow());
     } finally {
-      await(stranger.close());
+      hazelcast.shutdown();
     }
   }
 
@@ -158,6 +210,22 @@ class BusStrangersTest {
       return TASKS.incrementAndGet();
     }
   }
+
+  /** Counts its runs too. */
+  private static final class DataTask implements Callable<Integer>, DataSerializable {
+    @Override
+    public Integer call() {
+      return TASKS.incrementAndGet();
+    }
+
+    @Override
+    public void writeData(ObjectDataOutput out) {}
+
+    @Override
+    public void readData(ObjectDataInput in) {}
+  }
+
+  private record Plain(int number) {}
 
   /** What is encrypted is looked through once it is decrypted. */
   @Test

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ConfigXmlGenerator;
 import com.hazelcast.config.XmlConfigBuilder;
-import com.hazelcast.spi.properties.ClusterProperty;
-import com.hazelcast.spi.properties.HazelcastProperties;
+import com.hazelcast.instance.EndpointQualifier;
 import io.borough.testing.UnitTest;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.io.IOException;
@@ -56,17 +55,6 @@ class HazelcastConfigTest {
     }
   }
 
-  @Test
-  void theApplicationsOwnKeepAliveTakesPrecedence() {
-    assertThat(new HazelcastProperties(config()).getInteger(ClusterProperty.SOCKET_KEEP_IDLE)).isEqualTo(2);
-    System.setProperty(ClusterProperty.SOCKET_KEEP_IDLE.getName(), "30");
-    try {
-      assertThat(new HazelcastProperties(config()).getInteger(ClusterProperty.SOCKET_KEEP_IDLE)).isEqualTo(30);
-    } finally {
-      System.clearProperty(ClusterProperty.SOCKET_KEEP_IDLE.getName());
-    }
-  }
-
   /** What vertx-hazelcast relies on comes from a file in its jar, which is not read either. */
   @Test
   void theStructuresOfVertxAreConfiguredAsItsOwnFileSays() throws IOException {
@@ -75,15 +63,16 @@ class HazelcastConfigTest {
       Config own = config();
 
       assertThat(own.getMapConfigs()).isEqualTo(stock.getMapConfigs());
-      assertThat(own.getMultiMapConfigs()).isEqualTo(stock.getMultiMapConfigs());
+      stock.getMultiMapConfigs().values().forEach(each -> each.setBackupCount(0).setAsyncBackupCount(1));
+      assertThat(own.getMultiMapConfigs()).as("but for the wait for a backup").isEqualTo(stock.getMultiMapConfigs());
     }
   }
 
   /** TCP sends a SYN after 0, 1, 3 and 7 s, so a longer attempt would notice late that a cut has healed. */
   @Test
   void anAttemptToConnectEndsBeforeTcpBacksOff() {
-    assertThat(new HazelcastProperties(config()).getSeconds(ClusterProperty.SOCKET_CONNECT_TIMEOUT_SECONDS))
-        .isBetween(1, 2);
+    assertThat(config().getAdvancedNetworkConfig().getEndpointConfigs().get(EndpointQualifier.MEMBER)
+        .getSocketConnectTimeoutSeconds()).isBetween(1, 2);
   }
 
   private static Config config() {

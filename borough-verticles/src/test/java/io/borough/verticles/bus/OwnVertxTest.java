@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Test;
 class OwnVertxTest {
   private static final String HOST = "127.0.0.1";
 
-  /** Older nodes count 31 partitions: beside them this version cannot run, and its operator must know why. */
   @Test
   void aNodeThatTheMembersRefuseSaysSo() {
     int port = new FreePorts(HOST).choose("port", 0, 0);
@@ -54,7 +53,7 @@ class OwnVertxTest {
       assertThatThrownBy(() -> await(own.open(0, 0, List.of(address))))
           .isInstanceOfSatisfying(BoroughException.class, failure -> assertThat(failure.code())
               .isEqualTo(ErrorCode.UNSUPPORTED))
-          .hasMessageContaining(address).hasMessageContaining("partition count");
+          .hasMessageContaining(address).hasMessageContaining("another configuration");
     } finally {
       older.shutdown();
     }

@@ -104,6 +104,15 @@ class LibraryLogsTest {
     assertQuiet(log, RATIS, GRPC, HAZELCAST);
   }
 
+  @Test
+  void aNodeWithHazelcastSetsNoSystemProperty() throws Exception {
+    Map<String, String> log = run(Backend.SIMPLE, List.of(), Transport.BUS, "start", "properties", "probe");
+
+    assertThat(log.get("properties").lines().filter(line -> line.matches("[\\w.]+")))
+        .as("Ratis configures its own copy of Netty").allMatch(name -> name.startsWith("org.apache.ratis.thirdparty."));
+    assertQuiet(log, RATIS, HAZELCAST);
+  }
+
   /** Log4j without a configuration logs errors only, so it is given INFO. */
   @ParameterizedTest
   @EnumSource(names = {"LOG4J", "JUL"})

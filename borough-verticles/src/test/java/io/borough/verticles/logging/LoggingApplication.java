@@ -1,5 +1,7 @@
 package io.borough.verticles.logging;
 
+import static java.util.function.Predicate.not;
+
 import io.borough.Borough;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
@@ -14,6 +16,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +41,7 @@ final class LoggingApplication {
   private final List<Borough> nodes = new CopyOnWriteArrayList<>();
   private final List<BoroughOptions> options = new CopyOnWriteArrayList<>();
   private final AtomicLong written = new AtomicLong();
+  private final Set<String> properties = System.getProperties().stringPropertyNames();
   private volatile boolean loaded;
 
   private LoggingApplication(Path folder, Transport transport) {
@@ -69,6 +73,8 @@ final class LoggingApplication {
       case "stop" -> await(nodes.get(nodes.size() - 1).stop());
       case "quiet" -> List.of(LibraryLogs.values()).forEach(LibraryLogs::quiet);
       case "probe" -> probe();
+      case "properties" -> System.getProperties().stringPropertyNames().stream().filter(not(properties::contains))
+          .filter(name -> !name.startsWith("user.")).forEach(System.out::println); // Java itself adds the time zone
       default -> throw new IllegalArgumentException(step);
     }
   }

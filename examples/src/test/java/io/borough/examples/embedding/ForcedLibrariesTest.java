@@ -1,16 +1,21 @@
 package io.borough.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.hazelcast.config.Config;
+import com.hazelcast.config.NetworkConfig;
+import com.hazelcast.core.Hazelcast;
 import io.borough.Borough;
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.testing.ProcessTest;
-import io.borough.verticles.kit.CapturedLog;
 import io.borough.verticles.net.FreePorts;
 import io.netty.util.Version;
 import java.io.File;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,14 +24,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes with the versions of Netty and Hazelcast that Spring Boot 3.5 and 4.2 choose. The pom copies these jars. */
+/** Nodes with, and beside, other versions of Netty and Hazelcast. The pom copies these jars. */
 @ProcessTest
 class ForcedLibrariesTest {
   private static final Path FORCED = Path.of("target", "forced-libraries").toAbsolutePath();
-  private static final String WARNING = "The class path has Hazelcast";
+  private static final List<String> OLD_HAZELCAST = List.of("hazelcast-5.6.0.jar");
 
   @TempDir
   private Path folder;
@@ -61,34 +67,60 @@ class ForcedLibrariesTest {
   }
 
   @Test
-  void aNodeWithAnotherHazelcastWarnsAndStarts() throws Exception {
-    assertThat(run(List.of("hazelcast-5.5.0.jar"), "BUS"))
-        .containsSubsequence(WARNING + " 5.5.0", "hazelcast.version to 5.6.0", "outcome: started");
+  void aNodeRefusesToOpenThePortOfAnOldHazelcast() throws Exception {
+    assertThat(run(OLD_HAZELCAST, "BUS")).containsSubsequence(
+        "outcome: UNSUPPORTED the class path has Hazelcast 5.6.0", "hazelcast 5.7.0", "hazelcast.version");
   }
 
   @Test
   void aNodeOnSocketsSaysNothingOfHazelcast() throws Exception {
-    assertThat(run(List.of("hazelcast-5.7.0.jar"), "SOCKETS")).contains("outcome: started").doesNotContain(WARNING);
+    assertThat(run(OLD_HAZELCAST, "SOCKETS")).contains("outcome: started").doesNotContain("Hazelcast");
   }
 
   @Test
-  void aNodeWhoseHazelcastKeepsItFromJoiningNamesTheVersion() throws Exception {
+  void aNodeThatMeetsAMemberOfTheLastReleaseNamesTheStepOfTheUpgrade() throws Exception {
     int port = new FreePorts(InetAddress.getLoopbackAddress()).choose("port", 0, 0);
-    Borough first = Borough.create(
-        Application.options(Transport.BUS).setPort(port).setDataDir(folder.resolve("first").toString()));
-    try (CapturedLog log = new CapturedLog()) {
-      first.start().await();
-      assertThat(log.text()).doesNotContain(WARNING);
+    Process old = start(OLD_HAZELCAST, OldMember.class, Integer.toString(port));
+    Borough node = Borough.create(Application.options(Transport.BUS).setBase(List.of("127.0.0.1:" + port))
+        .setDataDir(folder.resolve("data").toString()));
+    try {
+      Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> Files.readString(log()).contains("has started"));
 
-      assertThat(run(List.of("hazelcast-5.7.0.jar"), "BUS", "127.0.0.1:" + port)).containsSubsequence(
-          WARNING + " 5.7.0", "outcome: UNSUPPORTED", "this node's Hazelcast 5.7.0", "hazelcast.version");
+      assertThatThrownBy(() -> node.start().await()).isInstanceOfSatisfying(BoroughException.class,
+          failure -> assertThat(failure.code()).isEqualTo(ErrorCode.UNSUPPORTED))
+          .hasMessageContainingAll("127.0.0.1:" + port, "Hazelcast 5.7.0", "Borough 14", "stop all of its nodes");
     } finally {
-      first.stop().await();
+      old.destroyForcibly().waitFor();
+      node.stop().await();
+    }
+  }
+
+  /** Runs a member at a port, with the default endpoint that Borough 14 has. */
+  static final class OldMember {
+    public static void main(String[] args) {
+      Config config = new Config().setClusterName("forced").setProperty("hazelcast.phone.home.enabled", "false")
+          .setProperty("hazelcast.socket.bind.any", "false");
+      NetworkConfig network = config.getNetworkConfig().setPort(Integer.parseInt(args[0])).setPortAutoIncrement(false);
+      network.getInterfaces().setEnabled(true).addInterface("127.0.0.1");
+      network.getJoin().getAutoDetectionConfig().setEnabled(false);
+      network.getJoin().getTcpIpConfig().setEnabled(true).addMember("127.0.0.1:" + args[0]);
+      Hazelcast.newHazelcastInstance(config);
+      System.out.println("The member has started");
     }
   }
 
   /** Runs the application with jars in place of this build's versions of them, and returns its output. */
   private String run(List<String> jars, String... arguments) throws Exception {
+    Process process = start(jars, Application.class, arguments);
+    try {
+      assertThat(process.waitFor(3, TimeUnit.MINUTES)).as(Files.readString(log())).isTrue();
+    } finally {
+      process.destroyForcibly().waitFor();
+    }
+    return Files.readString(log());
+  }
+
+  private Process start(List<String> jars, Class<?> main, String... arguments) throws IOException {
     List<String> replaced = jars.stream().map(jar -> jar.replaceFirst("-\\d.*", "") + "-\\d.*").toList();
     Stream<String> kept = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(entry -> replaced.stream().noneMatch(new File(entry).getName()::matches));
@@ -97,16 +129,13 @@ class ForcedLibrariesTest {
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + folder, "-cp", classPath));
     command.addAll(List.of(System.getProperty("borough.jvmFlags").trim().split(" +")));
-    command.add(Application.class.getName());
+    command.add(main.getName());
     command.addAll(List.of(arguments));
-    Path log = folder.resolve("log");
-    Process process = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true)
-        .redirectOutput(log.toFile()).start();
-    try {
-      assertThat(process.waitFor(3, TimeUnit.MINUTES)).as(Files.readString(log)).isTrue();
-    } finally {
-      process.destroyForcibly().waitFor();
-    }
-    return Files.readString(log);
+    return new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true)
+        .redirectOutput(log().toFile()).start();
+  }
+
+  private Path log() {
+    return folder.resolve("log");
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @NeedsHosts
 class ReleaseOnHostsTest {
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "SOCKETS")
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void theMajorityIsServedWhenANodeOfEitherBuildIsCutOff(SetUp setUp) {
     try (Hosts hosts = new Hosts(

@@ -19,7 +19,6 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.TaskLimits;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
-import io.borough.options.Transport;
 import io.borough.testing.BufferSink;
 import io.borough.testing.Futures;
 import io.borough.testing.ListStream;
@@ -42,7 +41,6 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -59,8 +57,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes of the previous build are replaced by nodes of this one, one after the other, while the cluster serves. */
 @ProcessTest
@@ -194,22 +192,21 @@ class RollingUpgradeTest {
   }
 
   /** The file is so long that a window of this build grows, which the release's end of the stream must bear. */
-  @ParameterizedTest(name = "{0}, the node is of the release: {1}")
-  @CsvSource({"SOCKETS, true", "SOCKETS, false", "BUS, true", "BUS, false"})
+  @ParameterizedTest(name = "the node is of the release: {0}")
+  @ValueSource(booleans = {true, false})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void bulkDataCrossesBetweenTheReleaseAndThisBuild(Transport transport, boolean isNodeReleased)
-      throws IOException, URISyntaxException {
+  void bulkDataCrossesBetweenTheReleaseAndThisBuild(boolean isNodeReleased) throws IOException, URISyntaxException {
     byte[] bytes = new byte[100_000_001];
     new Random(Seeds.forTest()).nextBytes(bytes);
     Path sent = Files.write(backups.resolve("sent"), bytes);
     List<Path> copies = List.of(backups.resolve("echo"), backups.resolve("blob"));
     String release = withTestClasses(PreviousBuild.RELEASE);
     try (ForkedCluster cluster = new ForkedCluster(folder, "--handler", EchoHandler.class.getName())) {
-      ForkedNode node = (transport == Transport.SOCKETS ? cluster.onSockets() : cluster).make();
+      ForkedNode node = cluster.onSockets().make();
       cluster.start(List.of(node.running(isNodeReleased ? release : null)));
 
       assertThat(outputOf(isNodeReleased ? System.getProperty("java.class.path") : release, BulkEchoClient.class,
-          node.address(), transport.name(), sent.toString(), copies.get(0).toString(), copies.get(1).toString()))
+          node.address(), "SOCKETS", sent.toString(), copies.get(0).toString(), copies.get(1).toString()))
           .contains("copied twice");
     }
     for (Path copy : copies) {
@@ -228,7 +225,7 @@ class RollingUpgradeTest {
     Class<?> main = build == PreviousBuild.LEVEL_10 ? Errands.ReleasedNode.class : Errands.Node.class;
     UnaryOperator<ForkedNode> previous = node -> node.running(classPath).withMain(hasMessages ? main : null);
     String[] target = hasMessages ? new String[] {"--backup-to", backups.toString()} : new String[0];
-    try (ForkedCluster cluster = new ForkedCluster(folder, FeatureCalls.flags(target))) {
+    try (ForkedCluster cluster = new ForkedCluster(folder, FeatureCalls.flags(target)).onSockets()) {
       if (hasLog) {
         cluster.with("backup", JsonObject.of("logEveryMs", 10_000));
       }
@@ -288,7 +285,7 @@ class RollingUpgradeTest {
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void theLogIsBackedUpOnceTheLevelRises() {
     UnaryOperator<ForkedNode> logging = node -> node.running(null).given(Map.of("BOROUGH_BACKUP_LOG_EVERY", "1s"));
-    try (ForkedCluster cluster = new ForkedCluster(folder, "--backup-to", backups.toString())) {
+    try (ForkedCluster cluster = new ForkedCluster(folder, "--backup-to", backups.toString()).onSockets()) {
       List<ForkedNode> nodes = start(cluster, node -> node.running(PreviousBuild.LEVEL_10.classPath()));
       Borough client = cluster.client(new BoroughOptions());
       try (SteadyLoad load = SteadyLoad.ofEntries(client)) {
@@ -299,32 +296,6 @@ class RollingUpgradeTest {
         }
         awaitNewestLevel(nodes);
         new FeatureCalls(cluster, client).backUpLog();
-        assertServedWithoutDamage(load, nodes);
-      }
-    }
-  }
-
-  @Test
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void aClusterRisesThroughEveryLevelWhenItsLastNodeIsUpgraded() {
-    UnaryOperator<ForkedNode> previous = node -> node.running(PreviousBuild.WITHOUT_LEVELS.classPath()).withMain(null);
-    try (ForkedCluster cluster = new ForkedCluster(folder)) {
-      List<ForkedNode> nodes = start(cluster, previous);
-      Borough client = cluster.client(new BoroughOptions());
-      try (SteadyLoad load = SteadyLoad.ofEntries(client)) {
-        load.awaitServed(SERVED);
-        List.of(2, 1).forEach(upgraded -> restart(cluster, upgraded, THIS_BUILD, load));
-        // These partitions lie in every shard, so that leaders of both builds are asked.
-        List<Partition> partitions = IntStream.range(0, 30).mapToObj(i -> client.partition("expiring/" + i)).toList();
-        assertThat(partitions).allSatisfy(partition -> assertThatThrownBy(() -> putExpiring(partition))
-            .hasMessageContaining("the cluster has level " + FeatureLevel.BASE).isInstanceOfSatisfying(
-                RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED)));
-        restart(cluster, 0, THIS_BUILD, load);
-        awaitNewestLevel(nodes);
-        partitions.forEach(RollingUpgradeTest::putExpiring);
-        load.awaitServed(SERVED);
-        refuseToReturn(nodes.get(1), previous);
-        cluster.awaitSettled();
         assertServedWithoutDamage(load, nodes);
       }
     }
@@ -402,6 +373,27 @@ class RollingUpgradeTest {
       List.of(1, 2, 0).forEach(upgraded -> relaunch(nodes.get(upgraded), reshaped, version));
       assertThat(await(client.admin().migrate("till/*")).versions()).isEqualTo(Map.of(1, (long) TILLS));
       assertThat(addToTills(client, 1, 60_000)).map(Futures::await).containsOnly(3L);
+    }
+  }
+
+  /** Hazelcast's members of different minor versions do not join. */
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void onTheEventBusANewNodeSaysThatAllMustStopAndThenAllDataIsThere() {
+    try (ForkedCluster cluster = new ForkedCluster(folder)) {
+      List<ForkedNode> nodes = start(cluster, node -> node.running(PreviousBuild.RELEASE.classPath()));
+      putOnEveryReplica(nodes.getFirst(), "1");
+      assertThat(nodes.getLast().stop()).isZero();
+
+      assertThat(nodes.getLast().running(null).launch().await()).isEqualTo(1);
+      assertThat(nodes.getLast().errors()).contains("Borough 14", "stop all of its nodes");
+
+      putOnEveryReplica(nodes.getLast().running(PreviousBuild.RELEASE.classPath()).launch().awaitReady(), "2");
+      nodes.forEach(ForkedNode::stop);
+      nodes.forEach(node -> node.running(null).launch());
+      nodes.forEach(ForkedNode::awaitReady);
+      cluster.awaitSettled();
+      assertThat(nodes).map(node -> node.api().get("p", "k").body()).containsOnly("2");
     }
   }
 
@@ -544,11 +536,6 @@ class RollingUpgradeTest {
     assertThat(load.failures()).as("of %d served", load.served()).isEmpty();
     nodes.forEach(node -> assertThat(node.errors())
         .doesNotContain("this replica stops", "a replica differs", "CORRUPT_DATA"));
-  }
-
-  private static void putExpiring(Partition partition) {
-    Buffer key = Buffer.buffer("k");
-    await(partition.put(key, key, Duration.ofHours(1)));
   }
 
   private static void refuseToReturn(ForkedNode node, UnaryOperator<ForkedNode> previous) {

@@ -36,10 +36,7 @@ public enum PreviousBuild {
   LEVEL_10("911ddea8", "borough.buildOfLevel10"),
 
   /** The release of feature level 8, which has no messages, tasks, feeds or backups. */
-  LEVEL_8("f4286c65", "borough.buildOfLevel8"),
-
-  /** The last commit whose nodes know no feature level, from which a cluster rises through every level. */
-  WITHOUT_LEVELS("9eb0ca9", "borough.buildWithoutLevels");
+  LEVEL_8("f4286c65", "borough.buildOfLevel8");
 
   private static final Path DISTRIBUTION = Path.of("borough-verticles", "target", "borough");
   private static final List<String> EXAMPLES_AND_DEPENDENTS =
