@@ -36,6 +36,10 @@
           <groupId>io.vertx</groupId>
           <artifactId>vertx-hazelcast</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>com.hazelcast</groupId>
+          <artifactId>hazelcast</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>

@@ -12,8 +12,7 @@
     <!-- Callers on the event bus name a service's arguments. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <main.verticle>com.example.counter.MainVerticle</main.verticle>
-    <main.class>io.vertx.launcher.application.VertxApplication</main.class>
+    <main.class>com.example.counter.Main</main.class>
     <http.port>8080</http.port> <!-- of "mvn compile exec:exec" -->
     <!-- The platform whose RocksDB library the jar gets, such as linux64; * is for all. See README.md. -->
     <natives>*</natives>
@@ -72,13 +71,6 @@
       <groupId>io.borough</groupId>
       <artifactId>borough-verticles</artifactId>
       <scope>runtime</scope>
-      <exclusions>
-        <!-- The nodes connect by sockets. The profile "cluster" adds Hazelcast. -->
-        <exclusion>
-          <groupId>io.vertx</groupId>
-          <artifactId>vertx-hazelcast</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <!-- Further modules of Borough, such as borough-workflows, need no version. -->
     <dependency>
@@ -91,12 +83,7 @@
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
-      <artifactId>vertx-config</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
       <artifactId>vertx-launcher-application</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -208,7 +195,6 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
                     <Main-Class>${main.class}</Main-Class>
-                    <Main-Verticle>${main.verticle}</Main-Verticle>
                     <Multi-Release>true</Multi-Release>
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                   </manifestEntries>
@@ -228,7 +214,7 @@
             <configuration>
               <executable>${java.home}/bin/java</executable>
               <commandlineArgs>
-                ${flags.quick} ${flags.quiet} -Dhttp.port=${http.port} -cp %classpath ${main.class} ${main.verticle}
+                ${flags.quick} ${flags.quiet} -Dhttp.port=${http.port} -cp %classpath ${main.class}
                 --conf conf/config.json
               </commandlineArgs>
               <inheritIo>true</inheritIo>
@@ -254,18 +240,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The cluster manager for a clustered Vert.x, which src/main/resources/cluster.xml configures. -->
-      <id>cluster</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.vertx</groupId>
-          <artifactId>vertx-hazelcast</artifactId>
-          <scope>runtime</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

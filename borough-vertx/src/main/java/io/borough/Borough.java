@@ -78,7 +78,7 @@ public interface Borough {
    * @throws IllegalArgumentException when two options do not fit each other; the message names them
    * @throws io.borough.error.RejectedException {@code PROVIDER_MISSING} when borough-verticles is not on the class
    *     path, or Hazelcast is not and the transport is the event bus; {@code UNSUPPORTED} with a Vert.x before 5.1, a
-   *     Netty before 4.2 or a Jackson before 2.16
+   *     Netty before 4.2, a Jackson before 2.16, or on the event bus a Hazelcast before 5.7
    */
   static Borough create(BoroughOptions options) {
     return BoroughFactory.create(options);

@@ -2,6 +2,8 @@ package io.borough;
 
 import io.borough.options.BoroughOptions;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxBuilder;
+import java.util.function.Supplier;
 
 /**
  * Makes nodes that hold data. {@link java.util.ServiceLoader} finds the implementation, which is in borough-verticles.
@@ -27,4 +29,12 @@ public interface BoroughProvider {
    * @return a node that was not started
    */
   Borough create(BoroughOptions options);
+
+  /**
+   * Returns the builder of {@link ClusteredVertx}. Does no I/O.
+   *
+   * @param options returns validated options that nobody changes, or throws
+   * @return a new builder
+   */
+  VertxBuilder vertxBuilder(Supplier<BoroughOptions> options);
 }

@@ -3,7 +3,7 @@
  *
  * <p>{@link Borough} is a node, through which an application deploys and calls. Its settings are {@link
  * io.borough.options.BoroughOptions}. A Vert.x application starts it with a {@link ConfiguredBoroughVerticle}, or with
- * a {@link BoroughVerticle} if its code builds the options.
+ * a {@link BoroughVerticle} if its code builds the options. {@link ClusteredVertx} builds its clustered Vert.x.
  *
  * <p>Borough has three uses. If in doubt, write a service.
  *
@@ -23,7 +23,7 @@
  *
  * <dl>
  *   <dt>A node</dt>
- *   <dd>{@link Borough}, {@link BoroughVerticle}, {@link ConfiguredBoroughVerticle}</dd>
+ *   <dd>{@link Borough}, {@link BoroughVerticle}, {@link ConfiguredBoroughVerticle}, {@link ClusteredVertx}</dd>
  *   <dt>Services</dt>
  *   <dd>{@link ServiceActor}, {@link Turn}, {@link ReadTurn}, {@link Shared}, {@link Internal},
  *       {@link Call}, {@link ServiceCall}, {@link Deactivation}</dd>

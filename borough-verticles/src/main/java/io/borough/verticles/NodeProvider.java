@@ -9,11 +9,14 @@ import io.borough.impl.node.ClientNode;
 import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
+import io.borough.verticles.bus.ClusteredVertxBuilder;
 import io.borough.verticles.bus.HazelcastLibrary;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.node.Machine;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxBuilder;
+import java.util.function.Supplier;
 
 /** Creates data nodes, and clients that create their own Vert.x. {@link java.util.ServiceLoader} finds this class. */
 public final class NodeProvider implements BoroughProvider {
@@ -29,6 +32,11 @@ public final class NodeProvider implements BoroughProvider {
     }
     return options.getRole() == Role.CLIENT ? new ClientNode(new OwnVertx(options), options)
         : new DataNode(null, options);
+  }
+
+  @Override
+  public VertxBuilder vertxBuilder(Supplier<BoroughOptions> options) {
+    return new ClusteredVertxBuilder(options);
   }
 
   /**

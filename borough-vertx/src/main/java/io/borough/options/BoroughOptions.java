@@ -366,8 +366,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   }
 
   /**
-   * Sets the port of the sockets or of Hazelcast, which {@code base} of other nodes names. On the event bus of the
-   * application's Vert.x the node binds none.
+   * Sets the port of the sockets or of Hazelcast, which {@code base} of other nodes names. On the event bus of a
+   * Vert.x that Borough has not built, the node binds none.
    *
    * @param port 0 to 65,535; 0 by default; 0 for any free port
    * @return this

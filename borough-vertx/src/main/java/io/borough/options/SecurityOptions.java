@@ -6,10 +6,10 @@ import java.util.List;
 /**
  * The options of access: who may join, read and write.
  *
- * <p>The three paths name PEM files and are set all or none: with them, Raft and the messages between nodes that make
- * their own Vert.x demand a certificate of both ends that is signed by a trusted one. With {@link Transport#BUS} the
- * port of Hazelcast demands none. A data node refuses to start, and touches no folder, when a node with the same files
- * would not accept its certificate.
+ * <p>The three paths name PEM files and are set all or none: with them, Raft and the messages between nodes demand
+ * a certificate of both ends that is signed by a trusted one. The port of Hazelcast demands none, and carries no data.
+ * A data node refuses to start, and touches no folder, when a node with the same files would not accept its
+ * certificate, or when its data would cross an event bus without such protection.
  */
 public final class SecurityOptions extends AbstractOptions<SecurityOptions> {
   /** None: the gateway binds the loopback address by default. */

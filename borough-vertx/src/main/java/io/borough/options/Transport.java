@@ -6,11 +6,13 @@ public enum Transport {
    * On the application's Vert.x: {@link #BUS} when it is clustered, otherwise {@link #SOCKETS}, by which the nodes on
    * that same Vert.x also find each other without {@code base}.
    *
-   * <p>On a Vert.x that the node makes: {@link #SOCKETS} with certificates, otherwise {@link #BUS}. There a node that
-   * belongs to a cluster and used the event bus before goes on with it, so that a cluster can be upgraded node by node.
+   * <p>On a Vert.x that the node makes: {@link #SOCKETS} with certificates, otherwise {@link #BUS}.
    */
   AUTO,
-  /** The clustered event bus of Vert.x, and the cluster manager's list of members. */
+  /**
+   * The clustered event bus of Vert.x, and the cluster manager's list of members. A node with certificates starts only
+   * if that bus has TLS, by which both ends authenticate.
+   */
   BUS,
   /**
    * Connections of Borough's own to the nodes that {@code base} and the ring name. No cluster manager is needed, and a

@@ -88,17 +88,12 @@ class ReadmeTest {
     }
   }
 
-  /** StarterClusterTest and StarterOnHostsTest run the starter's files and commands, of which the guide has copies. */
+  /** StarterOnHostsTest runs the starter's commands, of which the guide has a copy. */
   @Test
-  void theGuideClustersVertxAsTheStarterDoes() throws IOException {
-    String readme = Files.readString(Path.of("starter", "README.md"));
-    String commands = readme.split("(?=export BOROUGH_TRANSPORT=BUS)")[1];
-    String[] ofMachines = readme.split("(?=export HOST=)"); // on sockets, and with Hazelcast
+  void theGuideRunsOnSeveralMachinesAsTheStarterDoes() throws IOException {
+    String commands = Files.readString(Path.of("starter", "README.md")).split("(?=export HOST=)")[1].split("```")[0];
 
-    assertThat(Files.readString(Pages.DOCS.resolve("guide/embedding.md"))).contains(
-        Files.readString(Path.of("starter", "src", "main", "resources", "cluster.xml")),
-        Files.readString(Path.of("starter", "cluster.options")), commands.split("```")[0],
-        ofMachines[1].split("```")[0], ofMachines[2].split("```")[0]);
+    assertThat(Files.readString(Pages.DOCS.resolve("guide/embedding.md"))).contains(commands);
   }
 
   /** The guide's snippets have no imports, so a reader takes them from this page. */

@@ -207,6 +207,7 @@ class ArchitectureTest {
         "Network", // the thread that accepts the test kit's connections
         "BusInternals", // the interceptors of the event bus
         "CachedRoutes", "OwnConsumers", // what heals the event bus after a split
+        "KnownClasses", // the classes in which vertx-hazelcast keeps addresses
         "BoundedBuffer", // the ranges of a buffer
         "MessageInternals", "StickySelector", // the order, the timeouts and the codecs of the application's messages
         "ApplicationRegistry", "EscapingLog"); // metrics and the log
@@ -256,7 +257,7 @@ class ArchitectureTest {
   @Test
   void onlyTheListedClassesChooseTheTimeOfTheSystem() {
     String allowed = String.join("|",
-        "Ticker", "NodeClock", "DataNode", "ClientNode", "OwnVertx", // the defaults of a node
+        "Ticker", "NodeClock", "DataNode", "ClientNode", "OwnVertx", "ClusteredVertxBuilder", // the defaults of a node
         "ClientRuntime", "FrameMessenger", "RocksStores", "StoreVerifier", "AccessControl", // also used without a node
         "HandlerTraffic", // the routes also serve an application's own implementation of Borough
         "ThrottledGrpc", "SharedStreams", "StreamSplitter"); // they work beside Ratis, which runs in real time
@@ -510,6 +511,7 @@ class ArchitectureTest {
     // These classes lead to the whole calling side.
     Map<String, String> factories = Map.of(
         "Borough", "impl.node", "BoroughVerticle", "impl.node", "RequestVerticle", "impl.node", // create or find a node
+        "ClusteredVertx", "impl.node", // finds the provider
         "ChangeCursor", "impl.client.feed"); // parses a cursor
     Map<String, Set<String>> imports = new TreeMap<>();
     importsWithinTheApiJar().forEach((type, used) -> used.stream().map(ArchitectureTest::packageOf)
@@ -530,7 +532,8 @@ class ArchitectureTest {
   @Test
   void onlyItsFactoriesLeadFromTheApiToNodesAndFormats() {
     noClasses().that().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
-        "io.borough.info").and().haveNameNotMatching("io.borough.(Borough|ChangeCursor|(Borough|Request)Verticle)")
+        "io.borough.info").and()
+        .haveNameNotMatching("io.borough.(Borough|ChangeCursor|ClusteredVertx|(Borough|Request)Verticle)")
         .should().dependOnClassesThat(resideInAPackage("io.borough.impl..").and(not(resideInAnyPackage(
             "..impl.recording", "..impl.service", "..impl.payload", "..impl.flow", "..impl.spi", "..impl.codec",
             "..impl.warning", "..impl.text"))))

@@ -4,6 +4,7 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.topology.HostAndPort;
+import io.borough.impl.transport.bus.OverHazelcast;
 import io.vertx.core.Vertx;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
@@ -46,7 +47,8 @@ public record BusAddresses(int port, int busPort) {
     }
 
     private static HazelcastInstance instanceOf(ClusterManager manager) {
-      return manager instanceof HazelcastClusterManager known ? known.getHazelcastInstance() : null;
+      ClusterManager inner = manager instanceof OverHazelcast over ? over.current() : manager;
+      return inner instanceof HazelcastClusterManager known ? known.getHazelcastInstance() : null;
     }
   }
 

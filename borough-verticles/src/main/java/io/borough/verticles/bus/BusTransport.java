@@ -32,9 +32,10 @@ final class BusTransport extends NodeTransport {
    * Creates a transport that guards connections to {@code busPort} and leaves all others unchanged.
    *
    * @param nodeNames the option {@code security.nodeNames}
+   * @param separatesLoops false for the event loops that Vert.x would make
    */
-  BusTransport(int busPort, String clusterName, List<String> nodeNames, PortGuards guards) {
-    super(guards);
+  BusTransport(int busPort, String clusterName, List<String> nodeNames, PortGuards guards, boolean separatesLoops) {
+    super(guards, separatesLoops);
     guards.bind(busPort, guards.bus());
     this.busPort = busPort;
     this.clusterName = clusterName;
@@ -76,7 +77,8 @@ final class BusTransport extends NodeTransport {
   public ChannelFactory<? extends Channel> channelFactory(boolean domainSocket) {
     ChannelFactory<? extends Channel> plain = super.channelFactory(domainSocket);
     ChannelFactory<Channel> quiet = () -> plain.newChannel().pipeline()
-        .addFirst(new QuietReset(), new DeadConnections(DeadConnections.DIALLED_SECONDS)).channel();
+        .addFirst(new QuietReset(), new DeadConnections(DeadConnections.DIALLED_SECONDS), new OversizedMessages())
+        .channel();
     return QuietReset.isWanted() ? quiet : plain;
   }
 }

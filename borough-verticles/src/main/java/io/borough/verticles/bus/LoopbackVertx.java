@@ -8,8 +8,9 @@ import io.vertx.core.eventbus.EventBusOptions;
 import java.util.List;
 
 /**
- * A clustered Vert.x on the loopback address, for benchmarks. Unlike an {@link OwnVertx} it has Vert.x's own transport
- * and event loops, as an application's has, and the receive buffer that the guide shows for bulk streams.
+ * A clustered Vert.x on the loopback address, for benchmarks. It has Vert.x's own transport, so that Borough is
+ * compared with an event bus that it has not changed, and the receive buffer that the guide shows for bulk
+ * streams.
  */
 public final class LoopbackVertx {
   private static final String HOST = "127.0.0.1";
@@ -27,7 +28,7 @@ public final class LoopbackVertx {
     EventBusOptions bus = new EventBusOptions().setHost(HOST).setClusterPublicHost(HOST).setReceiveBufferSize(1 << 20);
     return Vertx.builder()
         .with(new VertxOptions().setEventBusOptions(bus))
-        .withClusterManager(HazelcastVertx.manager("loopback", BusEndpoint.of(HOST, port), () -> peers))
+        .withClusterManager(HazelcastSettings.manager("loopback", BusEndpoint.of(HOST, port), () -> peers))
         .buildClustered();
   }
 }

@@ -1,5 +1,6 @@
 package io.borough.verticles.bus;
 
+import io.borough.impl.async.Contexts;
 import io.borough.verticles.access.HandshakeGuard;
 import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.net.AcceptThrottle;
@@ -9,10 +10,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
+import io.vertx.core.Vertx;
 import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.transport.Transport;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 
 /**
@@ -29,6 +32,7 @@ public class NodeTransport extends NioTransport implements Transport {
   private static final int HANDLER_LOOPS = 2 * Runtime.getRuntime().availableProcessors();
 
   private final PortGuards guards;
+  private final boolean separatesLoops;
 
   /**
    * Creates the transport of one Vert.x.
@@ -36,7 +40,17 @@ public class NodeTransport extends NioTransport implements Transport {
    * @param guards those of the node's ports; connections to others are left as they are
    */
   public NodeTransport(PortGuards guards) {
+    this(guards, true);
+  }
+
+  NodeTransport(PortGuards guards, boolean separatesLoops) {
     this.guards = guards;
+    this.separatesLoops = separatesLoops;
+  }
+
+  /** Returns the guards of a Vert.x that Borough has built, which a node on that Vert.x uses for its own ports too. */
+  public static Optional<PortGuards> guardsOf(Vertx vertx) {
+    return Contexts.transport(vertx) instanceof NodeTransport own ? Optional.of(own.guards) : Optional.empty();
   }
 
   @Override
@@ -101,7 +115,7 @@ public class NodeTransport extends NioTransport implements Transport {
   /** Returns the event loops of a Vert.x; {@code threads} are those of the node, without those of the handlers. */
   @Override
   public EventLoopGroup eventLoopGroup(int type, int threads, ThreadFactory factory, int ioRatio) {
-    return type == IO_EVENT_LOOP_GROUP
+    return separatesLoops && type == IO_EVENT_LOOP_GROUP
         ? new SeparateEventLoops(threads, HANDLER_LOOPS, factory, ioHandlerFactory())
         : super.eventLoopGroup(type, threads, factory, ioRatio);
   }

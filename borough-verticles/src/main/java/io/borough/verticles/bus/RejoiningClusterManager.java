@@ -60,6 +60,7 @@ final class RejoiningClusterManager implements ClusterManager, OverHazelcast {
   private NodeListener nodeListener;
   private volatile NodeInfo nodeInfo;
   private volatile Runnable afterJoin = () -> {};
+  private volatile Runnable beforeLeave = () -> {};
 
   private record Consumer(String address, RegistrationInfo registration) {}
 
@@ -77,6 +78,11 @@ final class RejoiningClusterManager implements ClusterManager, OverHazelcast {
   /** Sets what runs when the first Hazelcast has joined, before Vert.x starts its event bus. */
   void afterJoin(Runnable step) {
     afterJoin = step;
+  }
+
+  /** Sets what runs when Vert.x closes, before Hazelcast ends. */
+  void beforeLeave(Runnable step) {
+    beforeLeave = step;
   }
 
   /** Ends the present Hazelcast for good and without waiting for other members. Blocks. */
@@ -222,6 +228,7 @@ final class RejoiningClusterManager implements ClusterManager, OverHazelcast {
 
   @Override
   public void leave(Completable<Void> done) {
+    beforeLeave.run();
     synchronized (this) {
       left = true;
     }
@@ -359,6 +366,6 @@ final class RejoiningClusterManager implements ClusterManager, OverHazelcast {
   private static BoroughException noSharedData() {
     return ErrorCode.UNSUPPORTED.failure("vertx.sharedData() has no cluster-wide maps, counters or locks on a Vert.x"
         + " that Borough builds, because Hazelcast neither protects them nor keeps them right in a network partition."
-        + " Use BoroughSharedData of io.borough:borough-cluster, or getLocalAsyncMap, getLocalCounter and getLocalLock");
+        + " Use BoroughSharedData of io.borough:borough-cluster, or the methods with Local in their names");
   }
 }

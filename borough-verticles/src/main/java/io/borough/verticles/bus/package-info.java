@@ -1,7 +1,6 @@
 /**
- * The clustered Vert.x of a node to which the application gives none.
+ * The clustered Vert.x that Borough builds, for an application or for a node to which the application gives none.
  *
- * <p>Starting and stopping Hazelcast blocks, so it runs on threads of its own. Start with
- * {@link io.borough.verticles.bus.OwnVertx}.
+ * <p>Starting and stopping Hazelcast blocks, so it runs on threads of its own. Start with {@code ClusteredStart}.
  */
 package io.borough.verticles.bus;

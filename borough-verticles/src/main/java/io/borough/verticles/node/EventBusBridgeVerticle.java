@@ -13,14 +13,22 @@ import io.vertx.core.VerticleBase;
  */
 public final class EventBusBridgeVerticle extends VerticleBase {
   private final NodeBus bus;
+  private final boolean isProtected;
 
-  public EventBusBridgeVerticle(NodeBus bus) {
+  /**
+   * Creates the verticle.
+   *
+   * @param isProtected false if the node has certificates and the event bus has none; the cluster's addresses would
+   *     then open every partition to everybody, and are not served
+   */
+  public EventBusBridgeVerticle(NodeBus bus, boolean isProtected) {
     this.bus = bus;
+    this.isProtected = isProtected;
   }
 
   @Override
   public Future<?> start() {
-    return bus.serveCluster();
+    return isProtected ? bus.serveCluster() : Future.succeededFuture();
   }
 
   @Override

@@ -18,6 +18,8 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
+import io.borough.impl.transport.bus.BusProtection;
+import io.borough.impl.transport.bus.OverHazelcast;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.info.Health;
 import io.borough.info.NodeState;
@@ -27,6 +29,7 @@ import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.admission.RequestLimit;
 import io.borough.verticles.backup.BackupVerticle;
 import io.borough.verticles.backup.ErasureLedger;
+import io.borough.verticles.bus.NodeTransport;
 import io.borough.verticles.bus.SeparateEventLoops;
 import io.borough.verticles.bus.SeparateEventLoops.Work;
 import io.borough.verticles.erasure.ErasureHost;
@@ -77,6 +80,7 @@ import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -153,7 +157,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     this.resources = new ResourceStack(client.ticker().environment(), options.getStopTimeoutMs());
     this.application = application;
     this.events = events;
-    this.guards = new PortGuards(client.ticker());
+    this.guards =
+        Optional.ofNullable(given).flatMap(NodeTransport::guardsOf).orElseGet(() -> new PortGuards(client.ticker()));
     this.closeHook = given == null ? null : VertxCloseHook.of(given);
     this.openFailures = new OpenFailures(options.getPlacement().getReplaceAfterMs(), client.ticker());
   }
@@ -338,12 +343,14 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         data.stores()::isSweepDue, data.stores()::searchArc),
         new ErasureLedger(data.network().vertx(), client.ticker(), nodeId, data.home().backups()));
     LinkVerticle links = new LinkVerticle(new LinkVerticle.Setup(nodeId, address,
-        machine.names().ofNodesLike(data.home().host().ip()), vertxCheck, given == null,
-        data.network().ports().busPort() > 0), client.messenger(), client.membership(), client.routes());
+        machine.names().ofNodesLike(data.home().host().ip()), vertxCheck,
+        OverHazelcast.isBuiltByBorough(data.network().vertx()), data.network().ports().busPort() > 0),
+        client.messenger(), client.membership(), client.routes());
     return data.parts().deploy(Work.REQUESTS, dispatcher)
         .compose(deployed -> machine.hasPorts() ? data.parts().deploy(links) : Future.succeededFuture())
         .compose(deployed -> data.parts().deploy(erasures))
-        .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(client.bus())))
+        .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(client.bus(),
+            BusProtection.suffices(data.network().vertx(), options.getSecurity()))))
         .compose(deployed -> {
           SplitMetrics splits = new SplitMetrics(client.routes(), this::ringOrNull);
           BusyThreads threads = new BusyThreads(machine, client.ticker(), data.parts(), application.registry(),

@@ -6,6 +6,8 @@ import io.borough.impl.node.TransportChoice;
 import io.borough.impl.node.UnusedOptions;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.transport.bus.BusProtection;
+import io.borough.impl.transport.bus.OverHazelcast;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.backup.store.BackupStores;
@@ -59,6 +61,9 @@ public record NodeHome(DataFolder folder, HostAddress host, NodeCertificates cer
     BackupTarget backups = openBackups(options.getBackup().getTo(), path, machine, resources);
     boolean isNew = !DataFolder.isKnown(path); // opening a known folder first shows whether another process uses it
     TransportChoice transport = TransportChoice.of(given, options, resources);
+    if (given != null && !transport.isSockets()) {
+      BusProtection.require(given, options.getSecurity());
+    }
     warnOfUnused(options, given, transport);
     Consumer<DataFolder> checkBase = known -> {
       if (transport.isSockets() && given != null && given.isClustered()) {
@@ -103,13 +108,15 @@ public record NodeHome(DataFolder folder, HostAddress host, NodeCertificates cer
 
   /** Warns of the options that the transport cannot use. Programs of earlier releases set them, and must start. */
   private static void warnOfUnused(BoroughOptions options, Vertx given, TransportChoice transport) {
-    if (given == null) {
-      return; // the folder has a say in the transport
+    String unused = null;
+    if (transport.isSockets()) {
+      unused = UnusedOptions.onSockets(options);
+    } else if (given != null && !given.isClustered()) {
+      unused = UnusedOptions.onLocalBus(options);
+    } else if (given != null && !OverHazelcast.isBuiltByBorough(given)) {
+      BusAddresses bus = BusAddresses.of(given);
+      unused = UnusedOptions.onClusteredBus(options, bus.port(), bus.busPort());
     }
-    BusAddresses bus = BusAddresses.of(given);
-    String unused = transport.isSockets() ? UnusedOptions.onSockets(options)
-        : given.isClustered() ? UnusedOptions.onClusteredBus(options, bus.port(), bus.busPort())
-        : UnusedOptions.onLocalBus(options);
     if (unused != null) {
       LOG.warn("{}", unused);
     }

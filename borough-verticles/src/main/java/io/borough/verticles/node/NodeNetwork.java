@@ -4,10 +4,10 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.node.OwnPlainVertx;
 import io.borough.impl.node.ResourceStack;
 import io.borough.impl.node.TransportChoice;
-import io.borough.impl.node.UnusedOptions;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.transport.bus.BusCarrier;
+import io.borough.impl.transport.bus.OverHazelcast;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.impl.transport.socket.SocketConfig;
@@ -86,26 +86,18 @@ final class NodeNetwork {
 
   /** Opens the network. Completes when messages can be sent and received. */
   Future<Connected> open() {
-    return usesSockets() ? openSockets() : openBus();
-  }
-
-  private boolean usesSockets() {
+    if (certificates != null && (given == null ? !transport.isSockets() : OverHazelcast.isBuiltByBorough(given))) {
+      certificates.keepInUse();
+    }
     if (!transport.isSockets()) {
-      return false;
+      return openBus();
     }
-    boolean usedBus = folder.node().hasCluster() && folder.node().ports().busPort() > 0;
-    if (usedBus && options.getTransport() == Transport.AUTO && given != null) {
-      LOG.warn("This node's cluster has used a clustered event bus so far. This Vert.x is not clustered, so the node"
-          + " uses sockets, and reaches only nodes that use them too");
-    } else if (usedBus && options.getTransport() == Transport.AUTO) {
-      LOG.warn("This node goes on with the event bus, which its cluster has used so far. Sockets are better protected"
-          + " by certificates: to use them, stop all nodes and start them with transport set to SOCKETS");
-      return false;
+    if (options.getTransport() == Transport.AUTO && folder.node().hasCluster() && folder.node().ports().busPort() > 0) {
+      LOG.warn("This node's cluster has used a clustered event bus so far. Because {}, the node now uses sockets, and"
+          + " reaches only nodes that use them too: stop all others, and start them like this one",
+          given == null ? "it has certificates" : "this Vert.x is not clustered");
     }
-    if (given == null && UnusedOptions.onSockets(options) != null) {
-      LOG.warn("{}", UnusedOptions.onSockets(options));
-    }
-    return true;
+    return openSockets();
   }
 
   private Future<Connected> openBus() {
@@ -118,9 +110,6 @@ final class NodeNetwork {
     HazelcastLibrary.require();
     BoroughOptions resolved = new BoroughOptions(options) // so that no name is looked up twice with two answers
         .setHost(host.boundText()).setAdvertisedHost(host.ipText());
-    if (certificates != null) {
-      certificates.keepInUse();
-    }
     OwnVertx own = new OwnVertx(resolved, names, guards);
     return own.open(before.port(), before.busPort(), peers()).compose(vertx -> {
       closers.addOwn(vertx, own::close);

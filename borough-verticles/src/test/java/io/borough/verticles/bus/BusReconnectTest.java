@@ -7,6 +7,7 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
@@ -33,7 +34,7 @@ class BusReconnectTest {
       fill(full, waiting);
       NetClient client = vertx.createNetClient(
           new NetClientOptions(
-              HazelcastVertx.eventBus(BusEndpoint.of("127.0.0.1", 1), new SecurityOptions()).toJson()));
+              BusSettings.of(new EventBusOptions(), BusEndpoint.of("127.0.0.1", 1), new SecurityOptions()).toJson()));
       Future<NetSocket> connecting = client.connect(full.getLocalPort(), "127.0.0.1");
       Awaitility.await().atMost(20, TimeUnit.SECONDS).until(connecting::isComplete);
       assertThat(connecting.failed()).isTrue();

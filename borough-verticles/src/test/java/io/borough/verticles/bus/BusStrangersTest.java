@@ -196,7 +196,7 @@ class BusStrangersTest {
 
   private static HazelcastClusterManager manager() {
     List<String> members = List.of("127.0.0.1:" + node.port());
-    return new HazelcastClusterManager(HazelcastVertx.manager(
+    return new HazelcastClusterManager(HazelcastSettings.manager(
         CLUSTER, BusEndpoint.of("127.0.0.1", new FreePorts("127.0.0.1").choose("port", 0, 0)), () -> members)
         .current().getConfig());
   }
@@ -251,7 +251,7 @@ class BusStrangersTest {
         .setSsl(true).setTrustAll(true).setKeyCertOptions(certificate(untrusted));
     return Vertx.builder()
         .with(new VertxOptions().setEventBusOptions(bus))
-        .withClusterManager(HazelcastVertx.manager(
+        .withClusterManager(HazelcastSettings.manager(
             CLUSTER, BusEndpoint.of("127.0.0.1", ports.choose("port", 0, 0)), () -> List.of(peer)))
         .buildClustered();
   }

@@ -31,7 +31,8 @@ class DeadConnectionsTest {
   private static final int BUS_PORT = 1; // nothing binds it
   private static final int LARGE_BYTES = 32 << 20; // more than the kernel takes
 
-  private final BusTransport transport = new BusTransport(BUS_PORT, "c", List.of(), new PortGuards(Ticker.SYSTEM));
+  private final BusTransport transport =
+      new BusTransport(BUS_PORT, "c", List.of(), new PortGuards(Ticker.SYSTEM), true);
   private final Vertx vertx = Vertx.builder().withTransport(transport).build();
   private final NetClient client = vertx.createNetClient();
 

@@ -76,7 +76,7 @@ class HazelcastConfigTest {
   }
 
   private static Config config() {
-    return HazelcastVertx.manager("c", BusEndpoint.of("127.0.0.1", 5701), () -> List.of("127.0.0.1:5702")).current()
+    return HazelcastSettings.manager("c", BusEndpoint.of("127.0.0.1", 5701), () -> List.of("127.0.0.1:5702")).current()
         .getConfig();
   }
 

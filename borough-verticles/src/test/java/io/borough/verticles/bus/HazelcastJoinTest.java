@@ -43,7 +43,7 @@ class HazelcastJoinTest {
   }
 
   private Config config(int index, boolean restarts) {
-    return HazelcastVertx.manager(name, BusEndpoint.of(HOST, ports.get(index)), restarts, () -> base).current()
+    return HazelcastSettings.manager(name, BusEndpoint.of(HOST, ports.get(index)), restarts, () -> base).current()
         .getConfig().setProperty("hazelcast.merge.first.run.delay.seconds", "600");
   }
 

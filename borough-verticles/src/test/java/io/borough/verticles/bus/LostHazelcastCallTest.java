@@ -84,7 +84,7 @@ class LostHazelcastCallTest {
   }
 
   private RejoiningClusterManager join(BusEndpoint endpoint, List<String> peers) {
-    RejoiningClusterManager manager = HazelcastVertx.manager("lost-call", endpoint, () -> peers);
+    RejoiningClusterManager manager = HazelcastSettings.manager("lost-call", endpoint, () -> peers);
     managers.add(manager);
     manager.init(vertx);
     manager.registrationListener(new RegistrationListener() {

@@ -96,24 +96,26 @@ class OwnVertxRetryTest {
   }
 
   private static ErrorCode code(Future<Vertx> opening) {
-    return OwnVertx.startFailure(failure(opening), List.of()).code();
+    return ClusteredStart.startFailure(failure(opening), List.of()).code();
   }
 
   private static Future<Vertx> start(int port, int busPort) {
-    return HazelcastVertx.start(HazelcastVertx.manager("taken", BusEndpoint.of("127.0.0.1", port), List::of),
-        BusEndpoint.of("127.0.0.1", busPort), new BoroughOptions(), new PortGuards(Ticker.SYSTEM));
+    return OwnVertxTest.build(HazelcastSettings.manager("taken", BusEndpoint.of("127.0.0.1", port), List::of), busPort);
   }
 
   /** Of two nodes that join at the same time one may not know the other yet: it would have to be started again. */
   @Test
   void aMemberThatIsNotKnownYetIsAFailureOfTheMoment() {
     Throwable moment = new VertxException("not a member", new RetryableHazelcastException("Not Member!"));
-    assertThat(OwnVertx.maySucceedLater(OwnVertx.startFailure(moment, List.of()))).isTrue();
+    assertThat(maySucceedAfter(moment)).isTrue();
     Throwable unstable = new HazelcastException(
         "Cluster topology was not stable for 100 retries, invoke on stable cluster failed");
-    assertThat(OwnVertx.maySucceedLater(OwnVertx.startFailure(unstable, List.of()))).isTrue();
-    assertThat(OwnVertx.maySucceedLater(OwnVertx.startFailure(new BindException("in use"), List.of()))).isTrue();
-    assertThat(OwnVertx.maySucceedLater(OwnVertx.startFailure(new VertxException("no certificate"), List.of())))
-        .isFalse();
+    assertThat(maySucceedAfter(unstable)).isTrue();
+    assertThat(maySucceedAfter(new BindException("in use"))).isTrue();
+    assertThat(maySucceedAfter(new VertxException("no certificate"))).isFalse();
+  }
+
+  private static boolean maySucceedAfter(Throwable cause) {
+    return ClusteredStart.maySucceedLater(ClusteredStart.startFailure(cause, List.of()));
   }
 }

@@ -13,22 +13,26 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.node.OwnPlainVertx;
 import io.borough.options.BoroughOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.net.FreePorts;
+import io.borough.verticles.net.HostResolver;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.spi.cluster.hazelcast.impl.HazelcastNodeInfo;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -44,7 +48,7 @@ class OwnVertxTest {
   @Test
   void aNodeThatTheMembersRefuseSaysSo() {
     int port = new FreePorts(HOST).choose("port", 0, 0);
-    Config config = HazelcastVertx.manager("opens", BusEndpoint.of(HOST, port), List::of).current().getConfig();
+    Config config = HazelcastSettings.manager("opens", BusEndpoint.of(HOST, port), List::of).current().getConfig();
     config.setProperty("hazelcast.partition.count", "31");
     HazelcastInstance older = Hazelcast.newHazelcastInstance(config);
     try {
@@ -56,6 +60,28 @@ class OwnVertxTest {
           .hasMessageContaining(address).hasMessageContaining("another configuration");
     } finally {
       older.shutdown();
+    }
+  }
+
+  /** The kernel of a hanging process accepts connections. A writing thread that spins for one never selects. */
+  @Test
+  @SuppressWarnings("try") // the member can join only when the listener is closed
+  void noThreadSpinsBesideAMemberThatHangs() throws IOException {
+    OwnVertx own = new OwnVertx(new BoroughOptions().setClusterName("hang"));
+    try (ServerSocket hanging = new ServerSocket(0, 8, InetAddress.getByName(HOST))) {
+      hanging.setSoTimeout(60_000);
+      Future<Vertx> opening = own.open(0, 0, List.of(HOST + ":" + hanging.getLocalPort()));
+      try (Socket unanswered = hanging.accept()) {
+        assertThat(unanswered.getInputStream().readNBytes(3)).asString().isEqualTo("HZC");
+
+        Awaitility.await().atMost(30, TimeUnit.SECONDS).during(1, TimeUnit.SECONDS).untilAsserted(() ->
+            assertThat(Thread.getAllStackTraces().entrySet())
+                .filteredOn(thread -> thread.getKey().getName().contains(".IO.thread-out-")).isNotEmpty()
+                .allMatch(thread -> Arrays.toString(thread.getValue()).contains("doSelect")));
+      } finally {
+        hanging.close();
+        await(opening.transform(opened -> own.close()));
+      }
     }
   }
 
@@ -71,10 +97,9 @@ class OwnVertxTest {
   /** Otherwise two threads wait for each other's lock, and the node's stop never ends. */
   @Test
   void theInstanceIsTerminatedOnlyOnceTheManagerDoesNotShutItDown() throws Exception {
-    RejoiningClusterManager manager = HazelcastVertx.manager("opens",
+    RejoiningClusterManager manager = HazelcastSettings.manager("opens",
         BusEndpoint.of(HOST, new FreePorts(HOST).choose("port", 0, 0)), List::of);
-    Vertx vertx = await(HazelcastVertx.start(manager, BusEndpoint.of(HOST, 0), new BoroughOptions(),
-        new PortGuards(Ticker.SYSTEM)));
+    Vertx vertx = await(build(manager, 0));
     Thread terminating = new Thread(manager::terminate);
     Thread leaving = new Thread(() -> {
       synchronized (manager.current()) { // as the manager does while it leaves
@@ -98,7 +123,7 @@ class OwnVertxTest {
   void aClosingVertxWaitsForASlowHandOverOfHazelcastsPartitions() {
     int port = new FreePorts(HOST).choose("port", 0, 0);
     HazelcastInstance master = Hazelcast.newHazelcastInstance(
-        HazelcastVertx.manager("slow", BusEndpoint.of(HOST, port), List::of).current().getConfig());
+        HazelcastSettings.manager("slow", BusEndpoint.of(HOST, port), List::of).current().getConfig());
     InternalPartitionService partitions = ((HazelcastInstanceProxy) master).getOriginal().node.getPartitionService();
     OwnVertx own = new OwnVertx(new BoroughOptions().setClusterName("slow").setHost(HOST));
     try {
@@ -118,10 +143,9 @@ class OwnVertxTest {
   /** Vert.x would drop a message to the member, such as the reply to its first request. */
   @Test
   void theAddressOfANewMemberIsAwaited() {
-    RejoiningClusterManager manager = HazelcastVertx.manager("opens",
+    RejoiningClusterManager manager = HazelcastSettings.manager("opens",
         BusEndpoint.of(HOST, new FreePorts(HOST).choose("port", 0, 0)), List::of);
-    Vertx vertx = await(HazelcastVertx.start(manager, BusEndpoint.of(HOST, 0), new BoroughOptions(),
-        new PortGuards(Ticker.SYSTEM)));
+    Vertx vertx = await(build(manager, 0));
     String nodeId = manager.getNodeId();
     Map<String, Object> infos = manager.current().getHazelcastInstance().getMap("__vertx.nodeInfo");
     Object info = infos.remove(nodeId);
@@ -140,10 +164,9 @@ class OwnVertxTest {
   /** Vert.x throws "Promise already completed" for each such message, after it has failed the sender. */
   @Test
   void aMessageToANodeThatEndsFailsOnlyItsSender() throws Exception {
-    RejoiningClusterManager manager = HazelcastVertx.manager("opens",
+    RejoiningClusterManager manager = HazelcastSettings.manager("opens",
         BusEndpoint.of(HOST, new FreePorts(HOST).choose("port", 0, 0)), List::of);
-    Vertx vertx = await(HazelcastVertx.start(manager, BusEndpoint.of(HOST, 0), new BoroughOptions(),
-        new PortGuards(Ticker.SYSTEM)));
+    Vertx vertx = await(build(manager, 0));
     List<Throwable> uncaught = new CopyOnWriteArrayList<>();
     vertx.exceptionHandler(uncaught::add);
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
@@ -167,6 +190,13 @@ class OwnVertxTest {
     } finally {
       await(vertx.close());
     }
+  }
+
+  /** Builds the Vert.x of a manager, without the choice of ports and the retries of a start. */
+  static Future<Vertx> build(RejoiningClusterManager manager, int busPort) {
+    return new ClusteredStart(new BoroughOptions(), HostResolver.OF_MACHINE, new PortGuards(Ticker.SYSTEM),
+        new ClusteredStart.Template(Vertx.builder(), OwnPlainVertx.options(), true))
+        .build(manager, BusEndpoint.of(HOST, busPort));
   }
 
   private static boolean waitsFor(Object monitor, Thread thread) {

@@ -335,7 +335,7 @@ class RequestDispatcherVerticleTest {
   /** Read to an end that never comes, it would cost both nodes for as long as they live. */
   @Test
   void theStreamsOfAReplyOverThePlainBusAreGivenUp() {
-    await(vertx.deployVerticle(new EventBusBridgeVerticle(client.bus())));
+    await(vertx.deployVerticle(new EventBusBridgeVerticle(client.bus(), true)));
     DeliveryOptions options = new DeliveryOptions().addHeader("partition", "orders");
     assertThat(await(vertx.eventBus().<String>request("borough.borough", "stream", options)).body()).isEqualTo("body");
     Awaitility.await().until(() -> client.streams().stats().sending() + client.streams().stats().receiving() == 0);

@@ -16,6 +16,7 @@ import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.context.storage.ContextLocal;
 import io.vertx.core.spi.tracing.VertxTracer;
+import io.vertx.core.spi.transport.Transport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -196,5 +197,10 @@ public final class Contexts {
   /** Returns the cluster manager of a Vert.x; null when it is not clustered. */
   public static ClusterManager clusterManager(Vertx vertx) {
     return ((VertxInternal) vertx).clusterManager();
+  }
+
+  /** Returns what creates the event loops and the channels of a Vert.x. */
+  public static Transport transport(Vertx vertx) {
+    return ((VertxInternal) vertx).transport();
   }
 }

@@ -10,10 +10,13 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxBuilder;
+import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Supplier;
 
 /**
  * Makes nodes: a CLIENT on a given Vert.x, or with sockets of its own, itself, and every other node by the provider on
@@ -47,6 +50,35 @@ public final class BoroughFactory {
     } catch (LinkageError e) {
       throw JvmModules.explain(e).orElseThrow(() -> e);
     }
+  }
+
+  public static VertxBuilder vertxBuilder(BoroughOptions options) {
+    BoroughOptions own = new BoroughOptions(options);
+    return vertxBuilder(() -> own);
+  }
+
+  public static VertxBuilder vertxBuilder(JsonObject config) {
+    JsonObject own = config == null ? null : ConfiguredHandler.without(config);
+    return vertxBuilder(() -> {
+      if (own == null) {
+        throw ErrorCode.INVALID_OPTION.failure("ClusteredVertx has no configuration. Vert.x's launcher has none if the"
+            + " file of --conf is missing or is no valid JSON");
+      }
+      return ApplicationConfig.readOfNode(own);
+    });
+  }
+
+  /** Leaves the checks to {@code buildClustered}, because Vert.x's launcher does not log what its hooks throw. */
+  private static VertxBuilder vertxBuilder(Supplier<BoroughOptions> options) {
+    return provider("ClusteredVertx").vertxBuilder(() -> {
+      LibraryVersions.check();
+      JvmModules.checkVertx();
+      try {
+        return options.get().validate();
+      } catch (IllegalArgumentException e) {
+        throw ErrorCode.INVALID_OPTION.failure(e.getMessage(), e);
+      }
+    });
   }
 
   private static void checkRuntime(BoroughOptions options) {

@@ -30,6 +30,8 @@ import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.bus.BusCarrier;
+import io.borough.impl.transport.bus.BusProtection;
+import io.borough.impl.transport.bus.OverHazelcast;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.impl.transport.socket.SocketConfig;
@@ -198,11 +200,12 @@ public final class ClientNode extends AbstractNode {
 
     private Future<Carrier> openCarrier(Vertx vertx) {
       TransportChoice transport = TransportChoice.of(source.isOwn() ? null : vertx, options, closers);
-      String unused = source.isOwn() ? null : UnusedOptions.ofClient(options, transport.isSockets());
+      String unused = source.isOwn() || OverHazelcast.isBuiltByBorough(vertx) ? null : UnusedOptions.ofClient(options);
       if (unused != null) {
         LOG.warn(unused);
       }
       if (!transport.isSockets()) {
+        BusProtection.require(vertx, options.getSecurity());
         usesBus = true;
         return Future.succeededFuture(new BusCarrier(vertx, options.getClusterName()));
       }

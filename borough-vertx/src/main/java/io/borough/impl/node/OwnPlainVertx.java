@@ -14,7 +14,8 @@ import io.vertx.core.transport.Transport;
  * <p>Thread: any. {@code open} must not be called while another call is in progress.
  */
 public final class OwnPlainVertx implements VertxSource {
-  // half of the processors: Raft, the stores and the workers use the rest
+  // For the node's parts, half of the processors: Raft, the stores and the workers use the rest. With one loop per
+  // verticle, each step of a single request would wake another thread. The transport may add loops for the handlers.
   private static final int EVENT_LOOPS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
   private final Transport transport;
@@ -37,13 +38,17 @@ public final class OwnPlainVertx implements VertxSource {
     return this;
   }
 
-  @Override
-  public Future<Vertx> open() {
+  /** Returns the options of each Vert.x that a node opens. */
+  public static VertxOptions options() {
     FileSystemOptions files = new FileSystemOptions() // otherwise Vert.x creates a folder for files of the class path
         .setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
+    return new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS).setFileSystemOptions(files);
+  }
+
+  @Override
+  public Future<Vertx> open() {
     opened = Vertx.builder()
-        .with(new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS).setFileSystemOptions(files)
-            .setTracingOptions(tracing ? new TracingOptions() : null))
+        .with(options().setTracingOptions(tracing ? new TracingOptions() : null))
         .withTransport(transport)
         .build();
     return Future.succeededFuture(opened);

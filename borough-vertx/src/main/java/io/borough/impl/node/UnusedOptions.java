@@ -46,11 +46,9 @@ public final class UnusedOptions {
   }
 
   /** Returns the same for a client on the application's Vert.x. */
-  static String ofClient(BoroughOptions options, boolean sockets) {
+  static String ofClient(BoroughOptions options) {
     return new UnusedOptions().transportPorts(options, 0, 0)
-        .option("security.certPath", !sockets && !options.getSecurity().getCertPath().isEmpty())
-        .because("a CLIENT on the application's Vert.x binds no port, and its certificate protects only sockets."
-            + " Leave that out");
+        .because("a CLIENT on the application's Vert.x binds no port. Leave that out");
   }
 
   /** Returns the same, as a line for each reason, for the options that need another role or another option. */

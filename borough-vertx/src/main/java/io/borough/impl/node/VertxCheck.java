@@ -5,6 +5,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.borough.impl.transport.bus.HazelcastMember;
+import io.borough.impl.transport.bus.OverHazelcast;
 import io.borough.impl.warning.VertxMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -90,8 +91,9 @@ public final class VertxCheck {
           remote.remove(manager.getNodeId());
           InetAddress own = addresses.get(manager.getNodeId());
           remote.values().removeIf(address -> address.equals(own) || isOfThisMachine(address));
-          return new VertxFacts(remote, addressOf(manager.getNodeInfo()), own,
-              (EventBusOptions) VertxMember.BUS_OPTIONS.read(context.owner().eventBus()),
+          EventBusOptions bus = manager instanceof OverHazelcast ? null // its transport closes dead connections
+              : (EventBusOptions) VertxMember.BUS_OPTIONS.read(context.owner().eventBus());
+          return new VertxFacts(remote, addressOf(manager.getNodeInfo()), own, bus,
               hazelcast.number(VertxFacts.HEARTBEAT, 5),
               hazelcast.number(HazelcastMember.SILENCE, HazelcastMember.DEFAULT_SILENCE_SECONDS));
         }, false));

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param remote the addresses of the members on other machines, by their node ids
  * @param busAddress the address that the event bus announces; null when it is not known
  * @param memberAddress the address that the cluster manager announces; null when it is not known
- * @param bus null when it is not known
+ * @param bus null when it is not known, or needs no advice
  * @param heartbeatSeconds Hazelcast's interval; 0 without Hazelcast
  * @param silenceSeconds after which Hazelcast removes a member; 0 without Hazelcast
  */

@@ -41,7 +41,7 @@ public enum VertxMember {
   ROUTES("eventbus.impl.clustered.DefaultNodeSelector", "entries", Loss.ROUTES),
   // A Vert.x does not return its options.
   BUS_OPTIONS("eventbus.impl.clustered.ClusteredEventBus", "options",
-      "a node does not say when the event bus is slow to notice a lost host"),
+      "a node with certificates needs sockets, and no node says when the event bus is slow to notice a lost host"),
   // Contexts share either all of their state and their tasks, or nothing.
   CONTEXT_DATA("impl.ContextImpl", "data", "actors on virtual threads do not share what Context.put stores"),
   BLOCKING_TASKS("impl.ContextImpl", "executeBlockingTasks",

@@ -3,9 +3,7 @@ package io.borough.examples.media;
 import io.vertx.core.Deployable;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.launcher.application.VertxApplication;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,27 +11,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Processes of Vert.x's launcher, clustered by Hazelcast on 127.0.0.1. Three of them run a {@link MediaNode} each. The
+ * Processes of the {@link MediaLauncher}, clustered on 127.0.0.1. Three of them run a {@link MediaNode} each. The
  * nodes connect by sockets, which carry recordings faster than the event bus does.
  */
 final class Launchers implements AutoCloseable {
   static final int COUNT = 3;
 
-  /** On several machines each process gives its machine's address to Hazelcast, the event bus and its node. */
   private static final String HOST = "127.0.0.1";
-
-  /** By default a connection to a lost host would last for 40 s, and a connect for 60 s. */
-  private static final List<String> EVENT_BUS_FLAGS = List.of("-Dvertx.eventBus.options.clusterPingInterval=2000",
-      "-Dvertx.eventBus.options.clusterPingReplyInterval=3000", "-Dvertx.eventBus.options.connectTimeout=1000",
-      "-Dvertx.eventBus.options.readIdleTimeout=6");
-
-  /** By default a member that hangs could stop the heartbeats between healthy members. */
-  private static final String HAZELCAST_FLAG = "-Dhazelcast.io.selectionKeyWakeupEnabled=false";
 
   private final Path folder;
   private final List<Integer> nodePorts;
@@ -46,15 +34,12 @@ final class Launchers implements AutoCloseable {
   record Launcher(String name, Process process, Path output) {}
 
   /** Prepares processes that have their files in a folder. */
-  Launchers(Path folder) throws IOException {
+  Launchers(Path folder) {
     this.folder = folder;
     List<Integer> ports = freePorts(3 * COUNT + 1);
     nodePorts = ports.subList(0, COUNT);
     httpPorts = ports.subList(COUNT, 2 * COUNT);
     hazelcastPorts = ports.subList(2 * COUNT, ports.size());
-    try (InputStream xml = Launchers.class.getResourceAsStream("/media-cluster.xml")) {
-      Files.copy(Objects.requireNonNull(xml, "media-cluster.xml"), clusterFile());
-    }
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
@@ -69,7 +54,7 @@ final class Launchers implements AutoCloseable {
     List<Launcher> nodes = new ArrayList<>();
     for (int i = 0; i < COUNT; i++) {
       String name = "node-" + (i + 1);
-      JsonObject options = JsonObject.of("dataDir", folder.resolve(name).toString(), "host", HOST,
+      JsonObject options = JsonObject.of("dataDir", folder.resolve(name).toString(),
           "transport", "SOCKETS", "port", nodePorts.get(i), "base", base, // Borough's own ports, not Hazelcast's
           "stream", JsonObject.of("refuseSpentSources", true), // so that no retry sends only the rest of a stream
           "shards", 2, "placement", JsonObject.of("tickMs", 100)); // so that the copies are made soon
@@ -86,14 +71,11 @@ final class Launchers implements AutoCloseable {
 
   private Launcher start(String name, Class<? extends Deployable> main, JsonObject config, int hazelcastPort)
       throws IOException {
-    Path file = Files.writeString(folder.resolve(name + ".json"), config.put("sensor", name).encodePrettily());
+    config.put("sensor", name)
+        .put("bus", JsonObject.of("port", hazelcastPort, "base", new JsonArray(addresses(hazelcastPorts))));
+    Path file = Files.writeString(folder.resolve(name + ".json"), config.encodePrettily());
     List<String> command = java(folder);
-    command.addAll(EVENT_BUS_FLAGS);
-    command.add(HAZELCAST_FLAG);
-    command.addAll(List.of("-Dvertx.hazelcast.config=" + clusterFile(), "-Dmedia.host=" + HOST,
-        "-Dmedia.port=" + hazelcastPort, "-Dmedia.members=" + String.join(",", addresses(hazelcastPorts)),
-        VertxApplication.class.getName(), main.getName(), "--conf", file.toString(),
-        "--cluster", "--cluster-host", HOST));
+    command.addAll(List.of(MediaLauncher.class.getName(), main.getName(), "--conf", file.toString(), "--cluster"));
     Path output = folder.resolve(name + ".log");
     Launcher launcher = new Launcher(name,
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start(), output);
@@ -104,11 +86,6 @@ final class Launchers implements AutoCloseable {
   /** Returns the three nodes' addresses. */
   private static List<String> addresses(List<Integer> ports) {
     return ports.stream().limit(COUNT).map(port -> HOST + ":" + port).toList();
-  }
-
-  /** Without this file, Hazelcast would search the network by multicast. */
-  private Path clusterFile() {
-    return folder.resolve("cluster.xml");
   }
 
   /** Returns the command of a small JVM with this one's class path, and its flags for Hazelcast and Ratis. */

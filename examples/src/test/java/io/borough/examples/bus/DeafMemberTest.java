@@ -7,20 +7,15 @@ import io.borough.testing.NodeTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBusOptions;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The event bus with the starter's options, and a member that takes no more bytes, as behind a firewall. */
+/** The event bus with the settings that a node advises, and a member that takes no more bytes, as behind a firewall. */
 @NodeTest
 class DeafMemberTest {
-  private static final Pattern OPTION = Pattern.compile("(?m)^-Dvertx\\.eventBus\\.options\\.(\\w+)=(\\d+)$");
   private static final int LARGE_BYTES = 32 << 20; // more than the kernel takes
 
   /** Without a pong Vert.x closes a connection, but waits until all is written, and makes no other one meanwhile. */
@@ -29,7 +24,8 @@ class DeafMemberTest {
     try (VertxCluster cluster = new VertxCluster();
         ServerSocket deaf = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"))) {
       deaf.setSoTimeout(30_000);
-      Vertx sender = cluster.start(starterOptions());
+      Vertx sender = cluster.start(new EventBusOptions().setClusterPingInterval(2_000)
+          .setClusterPingReplyInterval(3_000).setConnectTimeout(1_000).setReadIdleTimeout(6));
       cluster.start(new EventBusOptions().setClusterPublicPort(deaf.getLocalPort())).eventBus()
           .consumer("deaf", message -> { }).completion().await();
 
@@ -40,12 +36,5 @@ class DeafMemberTest {
         assertThat(next.getPort()).isNotEqualTo(stuck.getPort());
       }
     }
-  }
-
-  private static EventBusOptions starterOptions() throws IOException {
-    JsonObject options = new EventBusOptions().toJson();
-    OPTION.matcher(Files.readString(Path.of("starter", "cluster.options"))).results()
-        .forEach(found -> options.put(found.group(1), Integer.valueOf(found.group(2))));
-    return new EventBusOptions(options);
   }
 }

@@ -1,21 +1,17 @@
 package io.borough.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.ConfiguredBoroughVerticle;
 import io.borough.testing.ProcessTest;
-import io.vertx.core.DeploymentOptions;
-import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.launcher.application.VertxApplication;
 import java.io.File;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A slip in a configuration does not start another node than was meant without a word. */
 @ProcessTest
 class ConfigurationSlipsTest {
-  private static final String STARTER = "com.example.counter.MainVerticle";
+  private static final String STARTER = "com.example.counter.Main";
 
   @TempDir
   private static Path classes;
@@ -71,31 +67,39 @@ class ConfigurationSlipsTest {
       "{'borough': {'securty': {}}} | borough.securty",
       "{'borough': {'raft': {'fsinc': null}}} | borough.raft.fsinc"})
   void theStarterRefusesAKeyThatItDoesNotKnow(String slip, String key) throws IOException {
-    Path data = folder.resolve("data");
-    JsonObject config = JsonObject.of("http.port", 0, "borough", JsonObject.of("dataDir", data.toString(), "shards", 1))
+    JsonObject config = JsonObject.of("http.port", 0, "borough", JsonObject.of("dataDir", "data", "shards", 1))
         .mergeIn(new JsonObject(slip.replace('\'', '"')), true);
-    Vertx vertx = Vertx.vertx();
-    try (URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
-      assertThatThrownBy(() ->
-          vertx.deployVerticle(STARTER, new DeploymentOptions().setClassLoader(loader).setConfig(config)).await())
-          .hasMessageContaining("unknown keys [" + key + "]");
-      assertThat(data).doesNotExist();
+
+    Process launcher = launch(STARTER, config.encode(), Map.of());
+    try {
+      Awaitility.await().atMost(Duration.ofSeconds(90))
+          .until(() -> !launcher.isAlive() || Files.exists(folder.resolve("data")));
+      assertThat(folder.resolve("data")).doesNotExist();
+      assertThat(launcher.exitValue()).isNotZero();
+      assertThat(folder.resolve("log")).content().contains("unknown keys [" + key + "]");
     } finally {
-      vertx.close().await();
+      launcher.destroyForcibly().onExit().join();
     }
+  }
+
+  /** Starts the starter's main class, or Vert.x's launcher with a main verticle. */
+  private Process launch(String main, String config, Map<String, String> variables) throws IOException {
+    Files.writeString(folder.resolve("node.json"), config.replace('\'', '"'));
+    ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dvertx.disableDnsResolver=true", "-Dhttp.port=0",
+        "-Dorg.slf4j.simpleLogger.log.io.vertx.launcher=info",
+        "-cp", classes + File.pathSeparator + MainVerticleTest.classPath());
+    command.command().addAll(main.equals(STARTER) ? List.of(main) : List.of(VertxApplication.class.getName(), main));
+    command.command().addAll(List.of("--conf", "node.json"));
+    command.environment().putAll(variables);
+    return command.directory(folder.toFile()).redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile())
+        .start();
   }
 
   /** Returns the log of a launcher that has deployed its verticle. */
   private String start(String main, String config, Map<String, String> variables) throws IOException {
-    Files.writeString(folder.resolve("node.json"), config.replace('\'', '"'));
     Path log = folder.resolve("log");
-    ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dvertx.disableDnsResolver=true", "-Dhttp.port=0",
-        "-Dorg.slf4j.simpleLogger.log.io.vertx.launcher=info",
-        "-cp", classes + File.pathSeparator + MainVerticleTest.classPath(), VertxApplication.class.getName(), main,
-        "--conf", "node.json").directory(folder.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
-    command.environment().putAll(variables);
-    Process launcher = command.start();
+    Process launcher = launch(main, config, variables);
     try {
       Awaitility.await().atMost(Duration.ofSeconds(90))
           .until(() -> !launcher.isAlive() || Files.readString(log).contains("Succeeded in deploying"));

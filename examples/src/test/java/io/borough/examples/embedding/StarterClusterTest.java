@@ -2,17 +2,16 @@ package io.borough.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.hazelcast.config.XmlConfigBuilder;
+import io.borough.ClusteredVertx;
 import io.borough.examples.Warnings;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.net.FreePorts;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
-import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,11 +62,10 @@ class StarterClusterTest {
 
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
-  void threeLaunchersFormAClusterThatServesStreamsAndAMemberWithoutBorough() throws Exception {
-    List<String> cluster = blocks("Run on a clustered Vert.x");
-    project = new ExampleBuild(folder).starterBuiltBy(cluster.get(0).strip());
+  void threeLaunchersFormAClusterThatServesStreamsAndAMemberWithoutANode() throws Exception {
+    project = new ExampleBuild(folder).starterBuiltBy(blocks("Build").get(0).strip());
     ports = Stream.generate(() -> free.choose("port", 0, 0)).distinct().limit(README_PORTS.size()).toList();
-    launchers = shell(cluster.get(1) + "wait", folder.resolve("shell.log"));
+    launchers = shell(blocks("Run on a clustered Vert.x").get(0) + "wait", folder.resolve("shell.log"));
     for (String port : List.of("8081", "8082", "8083")) {
       HttpApi http = new HttpApi(withFreePorts("http://127.0.0.1:" + port));
       Awaitility.await("the cluster in " + project).atMost(LIMIT).pollInterval(Duration.ofMillis(200))
@@ -82,7 +79,7 @@ class StarterClusterTest {
       assertThat(output(streams.get(i).substring("$ ".length()))).isEqualTo(streams.get(i + 1));
     }
     assertThat(output(calls.get(1))).isEqualTo("1");
-    assertThat(addAsAMemberWithoutBorough(10)).isEqualTo(11);
+    assertThat(addAsAMemberWithoutANode(10)).isEqualTo(11);
     assertThat(output(calls.get(1))).isEqualTo("12");
 
     for (String log : List.of("1.log", "2.log", "3.log")) {
@@ -90,16 +87,8 @@ class StarterClusterTest {
     }
   }
 
-  private long addAsAMemberWithoutBorough(long amount) throws Exception {
-    Properties properties = new Properties();
-    properties.setProperty("cluster.host", "127.0.0.1");
-    properties.setProperty("cluster.port", Integer.toString(free.choose("port", 0, 0)));
-    properties.setProperty("cluster.members", withFreePorts("127.0.0.1:5701"));
-    XmlConfigBuilder file = new XmlConfigBuilder(project.resolve("src/main/resources/cluster.xml").toString());
-    VertxOptions options = new VertxOptions();
-    options.getEventBusOptions().setHost("127.0.0.1");
-    member = Vertx.builder().with(options)
-        .withClusterManager(new HazelcastClusterManager(file.setProperties(properties).build()))
+  private long addAsAMemberWithoutANode(long amount) {
+    member = ClusteredVertx.builder(new BoroughOptions().setBase(List.of(withFreePorts("127.0.0.1:5701"))))
         .buildClustered().await();
     DeliveryOptions add = new DeliveryOptions().addHeader("partition", "counter/visits").addHeader("action", "add");
     return member.eventBus().<Long>request("counters", JsonObject.of("amount", amount), add).await().body();

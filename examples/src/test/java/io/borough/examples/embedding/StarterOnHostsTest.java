@@ -55,19 +55,17 @@ class StarterOnHostsTest {
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void threeMachinesOnSocketsFormAClusterWithoutAWarningAndTwoOfThemServe() throws Exception {
-    checkMachines(StarterClusterTest.blocks("Build").get(0),
-        StarterClusterTest.blocks("Run on several machines").get(0));
+    checkMachines(StarterClusterTest.blocks("Run on several machines").get(0));
   }
 
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void threeMachinesFormAClusterWithoutAWarningAndTwoOfThemServe() throws Exception {
-    List<String> blocks = StarterClusterTest.blocks("Run on a clustered Vert.x");
-    checkMachines(blocks.get(0), blocks.get(2));
+    checkMachines(StarterClusterTest.blocks("Run on a clustered Vert.x").get(1));
   }
 
-  private void checkMachines(String build, String start) throws Exception {
-    Path project = new ExampleBuild(folder).starterBuiltBy(build.strip());
+  private void checkMachines(String start) throws Exception {
+    Path project = new ExampleBuild(folder).starterBuiltBy(StarterClusterTest.blocks("Build").get(0).strip());
     Certificates authority = new Certificates(folder.resolve("authority"), "secp256r1", VALID);
     network = Network.of(HOSTS).orElseThrow();
     for (int host = 0; host < HOSTS; host++) {
@@ -94,7 +92,7 @@ class StarterOnHostsTest {
   /** Returns a directory with the project's files, and with the machine's certificate. */
   private Path machine(int host, Path project, Certificates authority) throws IOException {
     Path machine = Files.createDirectory(folder.resolve("machine-" + host));
-    for (String file : List.of("jvm.options", "cluster.options", "conf", "target")) {
+    for (String file : List.of("jvm.options", "conf", "target")) {
       Files.createSymbolicLink(machine.resolve(file), project.resolve(file));
     }
     SecurityOptions files = authority.issue("node-" + host, VALID, network.address(host));

@@ -35,7 +35,7 @@ class StarterPageTest {
     try (URLClassLoader loader = new URLClassLoader(path, getClass().getClassLoader());
         Browser browser = Browser.start();
         ProxiedSite site = new ProxiedSite(folder.resolve("nginx"), port -> vertx
-            .deployVerticle("com.example.counter.MainVerticle",
+            .deployVerticle("com.example.counter.CounterNode",
                 new DeploymentOptions().setClassLoader(loader).setConfig(config.put("http.port", port)))
             .map(id -> () -> vertx.undeploy(id)))) {
       browser.open(site.url());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.examples.Warnings;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.net.FreePorts;
-import io.vertx.launcher.application.VertxApplication;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -121,7 +120,7 @@ final class TutorialReader implements AutoCloseable {
         "--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow",
         "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=warn",
         "-cp", compiled.classes() + File.pathSeparator + MainVerticleTest.classPath(),
-        VertxApplication.class.getName(), "com.example.counter.MainVerticle", "--conf", "conf/config.json")
+        "com.example.counter.Main", "--conf", "conf/config.json")
         .directory(project.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     Awaitility.await().atMost(LIMIT).until(() -> !application.isAlive()
         || Files.readString(log).contains(started) && http.send("GET", "/ready", null).status() == 200);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
@@ -50,16 +51,20 @@ class UnreadConfigurationTest {
     CompiledProject compiled = CompiledProject.compile(project, Files.createDirectory(build.resolve("classes")));
     Files.move(project.resolve("conf"), folder.resolve("conf"));
     assertStartsNoNode(compiled.classes() + File.pathSeparator + MainVerticleTest.classPath(),
-        "com.example.counter.MainVerticle", "absent.json");
+        List.of("com.example.counter.Main", "--conf", "absent.json"));
   }
 
   private void assertStartsNoNode(String classPath, String main, String file) throws IOException {
+    assertStartsNoNode(classPath, List.of(VertxApplication.class.getName(), main, "--conf", file));
+  }
+
+  private void assertStartsNoNode(String classPath, List<String> program) throws IOException {
     Path log = folder.resolve("log");
     Path data = folder.resolve("borough-data");
     ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dvertx.disableDnsResolver=true", "-Dhttp.port=0",
-        "-cp", classPath, VertxApplication.class.getName(), main, "--conf", file)
-        .directory(folder.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
+        "-cp", classPath).directory(folder.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
+    command.command().addAll(program);
     command.environment().put("BOROUGH_SHARDS", "1");
     Process launcher = command.start();
     try {

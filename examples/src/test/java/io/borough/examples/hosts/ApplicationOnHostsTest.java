@@ -5,11 +5,11 @@ import io.borough.examples.hosts.Fault.PowerCut;
 import io.borough.testing.ProcessTest;
 import org.junit.jupiter.api.Test;
 
-/** Nodes on the application's clustered Vert.x as the guide sets it up, on separate hosts. */
+/** Nodes on the application's clustered Vert.x as the guide sets it up, with certificates, on separate hosts. */
 @ProcessTest
 class ApplicationOnHostsTest extends HostsContract {
   ApplicationOnHostsTest() {
-    super(SetUp.APPLICATION);
+    super(new Blueprint(SetUp.APPLICATION).withTls(true));
   }
 
   /** Registrations that die with their owner and their backup give the surviving members no event. */

@@ -1,5 +1,7 @@
 package io.borough.examples.hosts;
 
+import io.borough.examples.media.MediaLauncher;
+import io.borough.options.SecurityOptions;
 import io.borough.options.Transport;
 import io.borough.testing.Certificates;
 import io.borough.verticles.kit.ForkedNode;
@@ -20,19 +22,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Says what runs on each host: three data nodes, a client and, on the application's Vert.x, a member without Borough.
- * All options but addresses and ports are the defaults, or those of the starter's files.
+ * Says what runs on each host: three data nodes, a client and, on the application's Vert.x, a member without a node.
+ * All options but addresses and ports are the defaults.
  */
 final class Blueprint {
   static final int DATA_HOSTS = 3;
   static final int HAZELCAST_PORT = 5_701;
   static final int BUS_PORT = 5_702;
   static final int SOCKETS_PORT = 7_001;
-  static final int RAFT_PORT = 7_002;
+  static final int RAFT_PORT = 5_703;
   static final int HTTP_PORT = 8_001;
 
   private static final List<String> NAMES = List.of("node-1", "node-2", "node-3", "client", "plain");
-  private static final Path STARTER = Path.of("starter").toAbsolutePath();
 
   private final SetUp setUp;
   private final Map<Integer, String> releases = new HashMap<>(); // the class path of each host that runs one
@@ -106,20 +107,25 @@ final class Blueprint {
 
   List<Host> build(Network network, Path folder) throws IOException {
     Certificates authority = hasTls ? new Certificates(Files.createDirectories(folder.resolve("authority"))) : null;
+    Files.write(folder.resolve("hosts"),
+        IntStream.range(0, size()).mapToObj(index -> network.address(index) + " " + NAMES.get(index)).toList());
     List<Host> hosts = new ArrayList<>();
     for (int index = 0; index < size(); index++) {
       String name = NAMES.get(index);
       Path own = Files.createDirectories(folder.resolve(name));
       boolean holdsData = index < DATA_HOSTS;
       JsonObject config = JsonObject.of("name", name, "holdsData", holdsData, "rare", rareCount,
-          "runsRelease", releases.containsKey(index),
           "members", setUp.isClustered() ? String.join(",", NAMES.subList(0, size())) : name,
           "exposing", setUp.isClustered() ? String.join(",", NAMES.subList(0, DATA_HOSTS + 1)) : name);
       JsonObject security = JsonObject.of("insecure", true);
       if (hasTls) {
         String uri = "borough://borough/" + (holdsData ? "node/" : "client/") + name;
-        security = authority.issue(name, uri, network.address(index)).toJson();
-        config.put("tls", security);
+        security = issue(authority, name, uri, network.address(index), own).toJson();
+        config.put("tls", true);
+      }
+      if (setUp.usesLauncher()) {
+        config.put("bus", JsonObject.of("host", network.address(index), "port", HAZELCAST_PORT, "busPort", BUS_PORT,
+            "base", new JsonArray(addresses(network, HAZELCAST_PORT)), "security", security));
       }
       if (index <= DATA_HOSTS) {
         config.put("borough", options(network, index, own).put("security", security));
@@ -128,6 +134,17 @@ final class Blueprint {
       hosts.add(new Host(index, own, config, command(network, index, own)));
     }
     return hosts;
+  }
+
+  /** Puts a host's certificate where the guide has it. */
+  private static SecurityOptions issue(Certificates authority, String name, String uri, String address, Path folder)
+      throws IOException {
+    SecurityOptions files = authority.issue(name, uri, address);
+    Path node = Files.createDirectory(folder.resolve("node"));
+    Files.copy(Path.of(files.getCertPath()), node.resolve("cert.pem"));
+    Files.copy(Path.of(files.getKeyPath()), node.resolve("key.pem"));
+    Files.copy(Path.of(files.getTrustPath()), node.resolve("ca.pem"));
+    return files;
   }
 
   private JsonObject options(Network network, int index, Path folder) {
@@ -160,13 +177,12 @@ final class Blueprint {
         "-Dorg.slf4j.simpleLogger.log.com.hazelcast.internal.cluster=info"));
     command.addAll(jvmFlags);
     String configuration = Host.configurationIn(folder).toString();
-    if (setUp.usesLauncher()) {
-      command.addAll(List.of("@" + STARTER.resolve("cluster.options"),
-          "-Dvertx.hazelcast.config=" + STARTER.resolve("src/main/resources/cluster.xml"),
-          "-Dcluster.host=" + network.address(index), "-Dcluster.port=" + HAZELCAST_PORT,
-          "-Dcluster.members=" + String.join(",", addresses(network, HAZELCAST_PORT)),
-          LaunchedApplication.class.getName(), LaunchedApplication.class.getName(), "--conf", configuration,
-          "--cluster", "--cluster-host", network.address(index), "--cluster-port", Integer.toString(BUS_PORT)));
+    if (setUp == SetUp.APPLICATION && hasTls && index < DATA_HOSTS) {
+      command.addAll(List.of("-Djdk.net.hosts.file=" + folder.resolveSibling("hosts"),
+          GuideApplication.class.getName(), configuration, network.address(index)));
+    } else if (setUp.usesLauncher()) {
+      command.addAll(List.of(MediaLauncher.class.getName(), LaunchedApplication.class.getName(),
+          "--conf", configuration, "--cluster"));
     } else {
       command.addAll(List.of(MainApplication.class.getName(), configuration));
     }
@@ -175,12 +191,12 @@ final class Blueprint {
 
   /** Returns null for the class path of the tests. */
   private String classPath(int index) {
-    if (index <= DATA_HOSTS && !releases.containsKey(index)) {
+    if (!releases.containsKey(index)) {
       return null;
     }
     Stream<String> withoutBorough = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(part -> !part.matches(".*/borough-(vertx|verticles)/.*"));
-    return Stream.concat(Stream.ofNullable(releases.get(index)), withoutBorough)
+    return Stream.concat(Stream.of(releases.get(index)), withoutBorough)
         .collect(Collectors.joining(File.pathSeparator));
   }
 

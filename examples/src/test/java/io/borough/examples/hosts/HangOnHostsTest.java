@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A hanging process accepts the connections of Hazelcast's master, whose writing thread then spins. */
+/** A hanging process accepts the connections of Hazelcast's master, whose writing thread must serve the others. */
 @ProcessTest
 @LongTest
 @NeedsHosts
 class HangOnHostsTest {
-  /** Has the spinning thread serve every connection, and not one in three. */
+  /** Has one thread serve every connection, and not one in three. */
   private static final String ONE_WRITING_THREAD = "-Dhazelcast.io.output.thread.count=1";
 
   private static final Duration LENGTH = Duration.ofSeconds(40);

@@ -77,7 +77,8 @@ final class Host {
   void launch() {
     try {
       Files.writeString(configurationIn(Files.createDirectories(folder)), config.put("life", ++life).encodePrettily());
-      process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(logFile().toFile())).start();
+      process = new ProcessBuilder(command).directory(folder.toFile())
+          .redirectError(ProcessBuilder.Redirect.appendTo(logFile().toFile())).start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -26,11 +26,11 @@ abstract class HostsContract {
   /** Outlasts Hazelcast's removal of a member, and the time after which the ring marks a node as down. */
   private static final Duration LENGTH = Duration.ofSeconds(Long.getLong("borough.faultSeconds", 16));
 
-  private final SetUp setUp;
+  private final Blueprint blueprint;
   private Hosts hosts;
 
-  HostsContract(SetUp setUp) {
-    this.setUp = setUp;
+  HostsContract(Blueprint blueprint) {
+    this.blueprint = blueprint;
   }
 
   @AfterAll
@@ -46,7 +46,7 @@ abstract class HostsContract {
     boolean hasPassed = false;
     try {
       if (hosts == null) {
-        hosts = new Hosts(new Blueprint(setUp));
+        hosts = new Hosts(blueprint);
         hosts.start();
       }
       Drill.run(hosts, choice.apply(hosts), LENGTH);
@@ -60,8 +60,8 @@ abstract class HostsContract {
   }
 
   /**
-   * Loses a hanging node to which Hazelcast has connected, and waits until those connections are closed. While one is
-   * open, a thread of Hazelcast spins, and neglects its other connections. Returns the fault that restarts the node.
+   * Loses a hanging node to which Hazelcast has connected, and waits until those connections, which have no
+   * heartbeats, are closed. Returns the fault that restarts the node.
    */
   static Fault loseHangingNode(Hosts whole) {
     Host lost = whole.hangNode();

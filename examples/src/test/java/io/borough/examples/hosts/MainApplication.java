@@ -1,6 +1,7 @@
 package io.borough.examples.hosts;
 
 import io.borough.Borough;
+import io.borough.examples.media.Logbook;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -20,7 +21,7 @@ final class MainApplication {
     DeploymentOptions configured = new DeploymentOptions().setConfig(config);
     Borough borough = Borough.create(new BoroughOptions(config.getJsonObject("borough")));
     borough.start(() -> config.getBoolean("holdsData")
-            ? borough.deploy(() -> ReleasedLogbook.orPresent(config), new DeploymentOptions())
+            ? borough.deploy(Logbook::new, new DeploymentOptions())
             : Future.succeededFuture())
         .compose(up -> borough.ring())
         .map(ring -> Vertx.currentContext().owner()) // a caller without a context is answered on one of the node's

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 @ProcessTest
 class OwnHazelcastOnHostsTest extends HostsContract {
   OwnHazelcastOnHostsTest() {
-    super(SetUp.OWN_HAZELCAST);
+    super(new Blueprint(SetUp.OWN_HAZELCAST));
   }
 
   /** Hazelcast splits and merges, and the member that returns may delete the others' registrations. */

@@ -7,7 +7,7 @@ enum SetUp {
   /** The node's own Hazelcast, as in {@code borough node}. */
   OWN_HAZELCAST(false, Transport.BUS),
 
-  /** The application's clustered Vert.x, with the starter's {@code cluster.xml} and {@code cluster.options}. */
+  /** The application's {@code ClusteredVertx}. With TLS its data nodes have only the guide's lines. */
   APPLICATION(true, Transport.BUS),
 
   /** Sockets, and no Hazelcast. */

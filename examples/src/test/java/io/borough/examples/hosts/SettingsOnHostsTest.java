@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What nodes say on an application's clustered Vert.x that lacks the settings for a second machine. */
+/** What nodes say with a Hazelcast of the application's own, which lacks the settings for a second machine. */
 @ProcessTest
 @NeedsHosts
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
@@ -104,19 +104,16 @@ class SettingsOnHostsTest {
     return JsonObject.of("dataDir", folder.resolve("data-" + index).toString(), "shards", Hosts.SHARDS);
   }
 
-  /** Starts the launcher with the starter's {@code cluster.xml}, but with Hazelcast's own heartbeats. */
   private Host launch(int index, JsonObject options, String busHost, String... flags) throws IOException {
     Path own = Files.createDirectories(folder.resolve("host-" + index));
-    Path xml = Files.write(own.resolve("cluster.xml"), Files.readAllLines(Path.of("starter/src/main/resources",
-        "cluster.xml")).stream().filter(line -> !line.contains("heartbeat.")).toList());
     String name = "host-" + index;
     List<String> command = new ArrayList<>(List.of(network.command(index)));
     command.addAll(ForkedNode.java(null));
     command.addAll(List.of(flags));
-    command.addAll(List.of("-Xmx256m", "-Djava.io.tmpdir=" + own, "-Dvertx.hazelcast.config=" + xml,
-        "-Dcluster.host=" + network.address(index), "-Dcluster.port=" + Blueprint.HAZELCAST_PORT,
-        "-Dcluster.members=" + network.address(0) + ":" + Blueprint.HAZELCAST_PORT,
-        LaunchedApplication.class.getName(), LaunchedApplication.class.getName(), "--conf",
+    command.addAll(List.of("-Xmx256m", "-Djava.io.tmpdir=" + own,
+        "-D" + OwnManagerApplication.HOST + "=" + network.address(index),
+        "-D" + OwnManagerApplication.FIRST + "=" + network.address(0),
+        OwnManagerApplication.class.getName(), LaunchedApplication.class.getName(), "--conf",
         Host.configurationIn(own).toString(), "--cluster", "--cluster-host", busHost));
     Host host = new Host(index, own, JsonObject.of("name", name, "holdsData", options.containsKey("dataDir"),
         "members", name, "exposing", name, "borough", options.put("security", JsonObject.of("insecure", true))),

@@ -6,6 +6,6 @@ import io.borough.testing.ProcessTest;
 @ProcessTest
 class SocketsOnHostsTest extends HostsContract {
   SocketsOnHostsTest() {
-    super(SetUp.SOCKETS);
+    super(new Blueprint(SetUp.SOCKETS));
   }
 }

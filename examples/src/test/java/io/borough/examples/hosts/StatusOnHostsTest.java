@@ -40,7 +40,7 @@ class StatusOnHostsTest {
       hosts.network().breakLink(client.index(), leader.index());
 
       assertBrokenLink(hosts, others.get(0), others.get(1),
-          "Raft's port 7002 (no answer), the sockets' port 7001 (no answer)");
+          "Raft's port 5703 (no answer), the sockets' port 7001 (no answer)");
       eventually(() -> assertThat(client.outcomes().last(new Key(Use.PUT, "1")).orElseThrow().text())
           .contains("NOT_LEADER", "cannot reach the leader of shard 1, node " + ofLeader));
       eventually(() -> assertThat(client.log()).containsOnlyOnce("This node cannot reach node " + ofLeader));
@@ -60,7 +60,7 @@ class StatusOnHostsTest {
 
       hosts.network().breakLink(nodes.get(0).index(), nodes.get(1).index());
 
-      assertBrokenLink(hosts, nodes.get(0), nodes.get(1), "Raft's port 7002 (no answer), the event bus's port 5702"
+      assertBrokenLink(hosts, nodes.get(0), nodes.get(1), "Raft's port 5703 (no answer), the event bus's port 5702"
           + " (no answer), Hazelcast's port 5701 (no answer)");
     }
   }
@@ -70,7 +70,7 @@ class StatusOnHostsTest {
   void aNodeWhoseRaftPortIsClosedHearsOfItFromTheOthers() {
     try (Hosts hosts = new Hosts(new Blueprint(SetUp.APPLICATION_WITH_SOCKETS))) {
       Host closed = hosts.start().dataHosts().get(2);
-      String where = " at " + hosts.addressOf(closed) + " on Raft's port 7002 (no answer)";
+      String where = " at " + hosts.addressOf(closed) + " on Raft's port 5703 (no answer)";
 
       hosts.network().isolate(closed.index(), Blueprint.RAFT_PORT);
 
@@ -127,7 +127,7 @@ class StatusOnHostsTest {
       hosts.network().breakLink(1, 2);
 
       eventually(() -> assertThat(items(hosts.gatewayOf(nodes.get(1)), "attention")).anyMatch(item ->
-          item.contains(idOf(nodes.get(2)) + " at " + hosts.addressOf(nodes.get(2)) + " on Raft's port 7002")));
+          item.contains(idOf(nodes.get(2)) + " at " + hosts.addressOf(nodes.get(2)) + " on Raft's port 5703")));
       eventually(() -> assertThat(hosts.gatewayOf(nodes.get(0)).send("GET", "/status", null).body())
           .contains("uptimeMs").doesNotContain("\"error\""));
       assertThat(hosts.gatewayOf(nodes.get(0)).metric("borough_port_refusals_total",

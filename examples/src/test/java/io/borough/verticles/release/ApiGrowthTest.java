@@ -18,10 +18,13 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
-  private static final List<String> INTENDED = List.of();
+  private static final List<String> INTENDED = List.of("ClusteredVertx");
 
   /** The new members of hidden types that cannot be elsewhere. The next record empties this list. */
-  private static final List<String> INTENDED_MEMBERS = List.of();
+  private static final List<String> INTENDED_MEMBERS = List.of(
+      "io.borough.BoroughProvider.vertxBuilder(java.util.function.Supplier)",
+      "io.borough.BoroughProvider.requires vertxBuilder(java.util.function.Supplier)",
+      "io.borough.BoroughProvider.vertxBuilder(java.util.function.Supplier<options.BoroughOptions>)");
 
   private static final Path SOURCES = Path.of("..", "borough-vertx", "src", "main", "java");
   private static final Pattern HIDDEN_TYPE =

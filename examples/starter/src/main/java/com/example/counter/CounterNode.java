@@ -9,7 +9,7 @@ import io.vertx.core.http.HttpServerOptions;
 import java.util.concurrent.TimeUnit;
 
 /** The node and its HTTP server. Any number of its instances share one node. */
-final class CounterNode extends ConfiguredBoroughVerticle {
+public final class CounterNode extends ConfiguredBoroughVerticle {
   private HttpServer server;
 
   /** Deploys what every node runs, in production and in tests. */

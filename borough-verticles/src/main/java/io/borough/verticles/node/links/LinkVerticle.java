@@ -66,10 +66,10 @@ public final class LinkVerticle extends VerticleBase {
   /**
    * The node whose links are probed.
    *
-   * @param ownsVertx whether Borough has created the Vert.x, and has quieted the log of Hazelcast
+   * @param builtVertx whether Borough has built the clustered Vert.x, and has quieted the log of Hazelcast
    * @param usesBus whether the node's messages travel on a clustered event bus
    */
-  public record Setup(NodeId nodeId, OwnAddress address, HostResolver names, VertxCheck vertx, boolean ownsVertx,
+  public record Setup(NodeId nodeId, OwnAddress address, HostResolver names, VertxCheck vertx, boolean builtVertx,
       boolean usesBus) {}
 
   /** A node to probe; {@code live} is null unless the membership has it. */
@@ -165,13 +165,13 @@ public final class LinkVerticle extends VerticleBase {
     if (node.busPort() == 0) {
       ports.add(new Port("the sockets' port", node.port(), "advertisedPort"));
     } else {
-      if (setup.ownsVertx || isSuspect && own.equals(facts.busAddress())) {
+      if (setup.builtVertx || isSuspect && own.equals(facts.busAddress())) {
         ports.add(new Port("the event bus's port", node.busPort(),
-            setup.ownsVertx ? "advertisedBusPort" : "EventBusOptions.setClusterPublicPort"));
+            setup.builtVertx ? "advertisedBusPort" : "EventBusOptions.setClusterPublicPort"));
       }
-      if (setup.ownsVertx || isSuspect && own.equals(facts.memberAddress())) {
+      if (setup.builtVertx || isSuspect && own.equals(facts.memberAddress())) {
         ports.add(new Port("Hazelcast's port", node.port(),
-            setup.ownsVertx ? "advertisedPort" : "Hazelcast's public address"));
+            setup.builtVertx ? "advertisedPort" : "Hazelcast's public address"));
       }
     }
     ports.removeIf(port -> port.number() <= 0);

@@ -8,25 +8,12 @@ import com.hazelcast.config.MultiMapConfig;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.spi.MemberAddressProvider;
-import io.borough.impl.security.CertificateFiles;
-import io.borough.impl.security.MemoryKeyStore;
-import io.borough.options.BoroughOptions;
-import io.borough.options.SecurityOptions;
-import io.borough.verticles.access.PortGuards;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.eventbus.EventBusOptions;
-import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.http.ClientAuth;
-import io.vertx.core.spi.cluster.ClusterManager;
-import io.vertx.core.tracing.TracingOptions;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Creates a clustered Vert.x over Hazelcast with explicit addresses and members: no multicast, no auto-detection. */
-final class HazelcastVertx {
+/** Configures Hazelcast with explicit addresses and members: no multicast, no auto-detection. */
+final class HazelcastSettings {
   /**
    * The longest time in which a closing Hazelcast hands its partitions to the other members, which takes about a second
    * on an idle machine. It outlasts the removal of a silent member. When it passes, Hazelcast ends in the middle of its
@@ -35,60 +22,8 @@ final class HazelcastVertx {
   static final int HAND_OVER_SECONDS = 10;
 
   private static final int RECONNECT_CHECK_SECONDS = 1;
-  private static final int CONNECT_MS = 1_000; // then the next message connects again, and TCP's back-off ends
-  // For the node's parts, half of the processors: Raft, the stores and the workers use the rest. With one loop per
-  // verticle, each step of a single request would wake another thread. NodeTransport adds the loops of the handlers.
-  private static final int EVENT_LOOPS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
-  private HazelcastVertx() {}
-
-  /**
-   * Starts a Vert.x with a cluster manager.
-   *
-   * <p>Completes on a Vert.x thread when Hazelcast has joined the reachable peers, or is the only member. Fails when
-   * another process has taken a port.
-   *
-   * @param options their {@code security} with certificates: both ends of each bus connection authenticate each other
-   */
-  static Future<Vertx> start(ClusterManager manager, BusEndpoint bus, BoroughOptions options,
-      PortGuards guards) {
-    SecurityOptions security = options.getSecurity();
-    FileSystemOptions files = new FileSystemOptions() // otherwise Vert.x creates a folder for files of the class path
-        .setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
-    return Vertx.builder()
-        .with(new VertxOptions().setEventBusOptions(eventBus(bus, security))
-            .setEventLoopPoolSize(EVENT_LOOPS).setFileSystemOptions(files)
-            .setTracingOptions(options.isTracing() ? new TracingOptions() : null))
-        .withTransport(new BusTransport(
-            bus.bound().getPort(), options.getClusterName(), security.getNodeNames(), guards))
-        .withClusterManager(manager)
-        .buildClustered()
-        .onSuccess(vertx -> vertx.eventBus().serializableChecker(name -> false)); // it could allocate any size
-  }
-
-  /**
-   * Returns the options of the event bus; see {@link #start}. They set no receive buffer: {@link BusMessageGuard} and
-   * TLS would keep a whole one for each connection with an unfinished message, outside every budget.
-   */
-  static EventBusOptions eventBus(BusEndpoint endpoint, SecurityOptions security) {
-    EventBusOptions bus = new EventBusOptions()
-        .setHost(endpoint.boundHost())
-        .setPort(endpoint.bound().getPort())
-        .setClusterPublicHost(endpoint.reachedHost())
-        .setClusterPublicPort(endpoint.reached().getPort())
-        .setConnectTimeout(CONNECT_MS)
-        .setClusterPingInterval(2_000)
-        .setClusterPingReplyInterval(3_000);
-    if (!security.getCertPath().isEmpty()) {
-      CertificateFiles files = CertificateFiles.read(security);
-      bus.setSsl(true)
-          .setTrustAll(false) // the default true would send messages to any process that registers an address
-          .setClientAuth(ClientAuth.REQUIRED)
-          .setKeyCertOptions(MemoryKeyStore.ofKey("node", files.cert(), files.key()).toPfx())
-          .setTrustOptions(MemoryKeyStore.ofTrusted(files.trust()).toPfx());
-    }
-    return bus;
-  }
+  private HazelcastSettings() {}
 
   /**
    * Returns a cluster manager.
@@ -101,9 +36,9 @@ final class HazelcastVertx {
   }
 
   /**
-   * Returns a cluster manager of a node that may have run before.
+   * Returns a cluster manager of a member that may have run before.
    *
-   * @param restarts whether the node had the same endpoint at its last start
+   * @param restarts whether an earlier member may have had the same endpoint
    */
   static RejoiningClusterManager manager(String clusterName, BusEndpoint endpoint, boolean restarts,
       Supplier<List<String>> peers) {
@@ -122,7 +57,7 @@ final class HazelcastVertx {
         .setValueCollectionType(MultiMapConfig.ValueCollectionType.SET));
     config.setProperty("hazelcast.phone.home.enabled", "false");
     config.setProperty("hazelcast.logging.type", "slf4j");
-    config.setProperty("hazelcast.shutdownhook.enabled", "false"); // the node stops Hazelcast itself
+    config.setProperty("hazelcast.shutdownhook.enabled", "false"); // it stops with its Vert.x
     boolean behindNat = !endpoint.reached().equals(endpoint.bound()); // then connections cannot begin at that address
     config.setProperty("hazelcast.socket.client.bind.any", Boolean.toString(behindNat));
     config.setProperty("hazelcast.wait.seconds.before.join", "0");
