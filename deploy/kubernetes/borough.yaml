@@ -1,6 +1,7 @@
 # Three nodes of Borough, each with a volume of its own. docs/operating/kubernetes.md says what to change.
 # To install it into the current namespace:
 #
+#   deploy/kubernetes/secret.sh ~/borough-secrets
 #   kubectl apply -f deploy/kubernetes/borough.yaml
 
 # Gives each node a lasting name, such as borough-0.borough-nodes, by which the others find it at any address.
@@ -16,11 +17,10 @@ spec:
   selector: {app.kubernetes.io/name: borough}
   ports:
     - {name: cluster, port: 7001}
-    - {name: bus, port: 7002}
     - {name: raft, port: 7003}
     - {name: http, port: 8080}
 ---
-# The address of the gateways, for pods with the label borough-client=true: http://borough:8080
+# The address of the gateways, for pods with the label borough-client=true: https://borough:8080
 apiVersion: v1
 kind: Service
 metadata:
@@ -31,8 +31,7 @@ spec:
   ports:
     - {name: http, port: 8080}
 ---
-# Without certificates, whoever reaches the ports of the nodes reads and writes everything. Without tokens, so does
-# whoever reaches a gateway, and can have nodes leave: give the label borough-client only to pods that may do that.
+# A second barrier beside certificates and tokens: only nodes reach nodes, and only labelled pods reach the gateways.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -110,7 +109,7 @@ spec:
         runAsNonRoot: true
         runAsUser: 10001
         runAsGroup: 10001
-        # Lets the node's user make its folder in the volume.
+        # Lets the node's user make its folder in the volume, and read the Secret.
         fsGroup: 10001
         # Otherwise each start would open the node's private files to the group.
         fsGroupChangePolicy: OnRootMismatch
@@ -133,8 +132,7 @@ spec:
         - name: borough
           # Give each version its own tag. Without one, every start pulls whatever is the latest.
           image: borough:0.1.0-SNAPSHOT
-          # The network policy above is what guards the nodes' ports; certificates do it better.
-          args: [node, --insecure]
+          args: [node]
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -152,15 +150,23 @@ spec:
             # Kubernetes 1.35 and newer copy this label from the machine to its pods. Without it the zone is empty.
             - name: BOROUGH_ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            - name: BOROUGH_CERTIFICATES
+              value: /etc/borough-secret
+            - name: BOROUGH_TOKENS
+              value: /etc/borough-secret/tokens
+            # The event bus would open Hazelcast's port, which certificates do not protect.
+            - name: BOROUGH_TRANSPORT
+              value: sockets
             - name: BOROUGH_PORT
               value: "7001"
+            # Unsets the image's variable, because sockets have no such port.
             - name: BOROUGH_BUS_PORT
-              value: "7002"
+              value: ""
             - name: BOROUGH_RAFT_PORT
               value: "7003"
             - name: BOROUGH_HTTP_PORT
               value: "8080"
-            # What clients call the gateways; it refuses other names.
+            # What clients call the gateways. A client with a certificate and no token is refused under other names.
             - name: BOROUGH_HTTP_HOSTS
               value: borough,borough.$(POD_NAMESPACE),borough.$(POD_NAMESPACE).svc,borough.$(POD_NAMESPACE).svc.cluster.local
             - name: BOROUGH_DATA
@@ -170,26 +176,32 @@ spec:
             # For commands in the container: kubectl exec borough-0 -- borough status
             # By name, because a certificate names no address, and an IPv6 address would need brackets.
             - name: BOROUGH_URL
-              value: http://$(POD_NAME).borough-nodes:8080
+              value: https://$(POD_NAME).borough-nodes:8080
+            # Those commands show the node's certificate, so the Secret needs no token, only the tokens' hashes.
+            - name: BOROUGH_CA
+              value: /etc/borough-secret/ca.pem
+            - name: BOROUGH_CERT
+              value: /etc/borough-secret/cert.pem
+            - name: BOROUGH_KEY
+              value: /etc/borough-secret/key.pem
             - name: JAVA_OPTS
               value: -Djava.security.properties=/etc/borough/java.security
           ports:
             - {name: cluster, containerPort: 7001}
-            - {name: bus, containerPort: 7002}
             - {name: raft, containerPort: 7003}
             - {name: http, containerPort: 8080}
           # Opening large stores, and replaying their logs, takes time.
           startupProbe:
-            httpGet: {path: /health/live, port: http}
+            httpGet: {path: /health/live, port: http, scheme: HTTPS}
             periodSeconds: 5
             failureThreshold: 720
           livenessProbe:
-            httpGet: {path: /health/live, port: http}
+            httpGet: {path: /health/live, port: http, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /health/ready, port: http}
+            httpGet: {path: /health/ready, port: http, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 2
@@ -207,9 +219,22 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: options, mountPath: /etc/borough, readOnly: true}
+            # The entire volume, because Kubernetes does not renew a file that is mounted by subPath.
+            - {name: secret, mountPath: /etc/borough-secret, readOnly: true}
       volumes:
         - name: options
           configMap: {name: borough}
+        # secret.sh makes it. No container starts while the Secret or one of these items is missing.
+        - name: secret
+          secret:
+            secretName: borough
+            # The files belong to root and to the group fsGroup.
+            defaultMode: 0440
+            items:
+              - {key: ca.pem, path: ca.pem}
+              - {key: cert.pem, path: cert.pem}
+              - {key: key.pem, path: key.pem}
+              - {key: tokens, path: tokens}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -38,11 +38,12 @@ class ContainerFilesTest {
 
   /** Returns the options of the node in a pod. */
   private BoroughOptions optionsOf(int ordinal, String ip) throws IOException {
-    return optionsOf(Run.with(), ordinal, ip);
+    return optionsOf(ordinal, ip, folder.resolve("secret"));
   }
 
-  private BoroughOptions optionsOf(Run.Builder run, int ordinal, String ip) throws IOException {
-    manifest.environment(ordinal, ip).forEach(run::variable);
+  private BoroughOptions optionsOf(int ordinal, String ip, Path secret) throws IOException {
+    Run.Builder run = Run.with();
+    manifest.environment(ordinal, ip, secret).forEach(run::variable);
     run.variable("BOROUGH_CONFIG", Files.writeString(folder.resolve("borough.json"), manifest.options()).toString());
     Console console = run.console(new ByteArrayOutputStream(), new ByteArrayOutputStream());
     AtomicReference<BoroughOptions> options = new AtomicReference<>();
@@ -72,13 +73,13 @@ class ContainerFilesTest {
   @Test
   void portsAreTheSameEverywhere() throws IOException {
     BoroughOptions options = optionsOf(0, "10.1.2.3");
-    Map<String, Integer> ports = Map.of("cluster", options.getPort(), "bus", options.getBusPort(),
-        "raft", options.getRaftPort(), "http", options.getHttpPort());
+    Map<String, Integer> ports =
+        Map.of("cluster", options.getPort(), "raft", options.getRaftPort(), "http", options.getHttpPort());
     assertThat(ports(manifest.container().getJsonArray("ports"), "containerPort")).isEqualTo(ports);
     assertThat(ports(manifest.object("Service", "borough-nodes").getJsonObject("spec").getJsonArray("ports"), "port"))
         .isEqualTo(ports);
     assertThat(dockerfile()).contains("EXPOSE 7001 7002 7003 8080").contains("BOROUGH_HTTP_PORT=8080");
-    assertThat(ports.values()).containsExactlyInAnyOrder(7001, 7002, 7003, 8080);
+    assertThat(ports.values()).containsExactlyInAnyOrder(7001, 7003, 8080);
   }
 
   private static Map<String, Integer> ports(JsonArray ports, String field) {
@@ -102,7 +103,16 @@ class ContainerFilesTest {
         .getJsonObject("matchLabels")).isEqualTo(labels);
   }
 
-  /** Without tokens, whoever reaches a gateway reads and writes everything, and has nodes leave. */
+  /** Kubernetes starts no container while a Secret that is not optional, or a listed item of it, is missing. */
+  @Test
+  void aPodNeedsItsSecretWhichItsGroupMayRead() throws IOException {
+    JsonObject volume = manifest.secretVolume();
+    assertThat(volume.getBoolean("optional", false)).isFalse();
+    assertThat(volume.getJsonArray("items")).hasSize(4);
+    assertThat(Integer.toOctalString(volume.getInteger("defaultMode"))).isEqualTo("440");
+    assertThat(optionsOf(0, "10.1.2.3").getSecurity().isInsecure()).isFalse();
+  }
+
   @Test
   void onlyPodsWithALabelReachANode() {
     JsonArray rules = manifest.object("NetworkPolicy", "borough").getJsonObject("spec").getJsonArray("ingress");
@@ -117,7 +127,7 @@ class ContainerFilesTest {
   void commandsInAPodCallItsGatewayByTheAdvertisedName() throws IOException {
     BoroughOptions options = optionsOf(1, "fd00::1");
     assertThat(manifest.environment(1, "fd00::1"))
-        .containsEntry("BOROUGH_URL", "http://" + options.getAdvertisedHost() + ":" + options.getHttpPort());
+        .containsEntry("BOROUGH_URL", "https://" + options.getAdvertisedHost() + ":" + options.getHttpPort());
   }
 
   @Test
@@ -162,10 +172,10 @@ class ContainerFilesTest {
 
   /** Docker publishes a port on every address of the machine, and kills a container ten seconds after SIGTERM. */
   @Test
-  void dockerPublishesAnOpenGatewayOnLoopbackOnlyAndLetsANodeStop() throws IOException {
-    assertThat(dockerCommands("run")).anyMatch(command -> command.contains(" -p "))
+  void dockerRunsANodeWithCertificatesOnLoopbackAndLetsItStop() throws IOException {
+    assertThat(dockerCommands("run -d")).anyMatch(command -> command.contains(" -p "))
         .allSatisfy(command -> assertThat(command).doesNotContainPattern(" -p (?!127\\.0\\.0\\.1:)")
-            .contains("--stop-timeout 30"));
+            .contains("--stop-timeout 30", "--certificates", "--tokens"));
   }
 
   private static List<String> dockerCommands(String verb) throws IOException {
@@ -186,8 +196,7 @@ class ContainerFilesTest {
   void theVolumeOfATlsSecretIsAFolderOfCertificates() throws IOException {
     Path volume = folder.resolve("certs");
     SecurityOptions mounted = Certificates.mountAsSecret(volume, new Certificates(folder.resolve("ca")).issue("pod"));
-    SecurityOptions used =
-        optionsOf(Run.with().variable("BOROUGH_CERTIFICATES", volume.toString()), 0, "10.1.2.3").getSecurity();
+    SecurityOptions used = optionsOf(0, "10.1.2.3", volume).getSecurity();
     assertThat(List.of(used.getCertPath(), used.getKeyPath(), used.getTrustPath()))
         .as("the links, which outlive a renewal")
         .containsExactly(mounted.getCertPath(), mounted.getKeyPath(), mounted.getTrustPath());
@@ -204,7 +213,7 @@ class ContainerFilesTest {
     CommandLine node = new CommandLine(new NodeCommand(null, null));
     node.getCommandSpec().options()
         .forEach(option -> known.add(EnvironmentDefaults.variableOf(option.longestName())));
-    known.add("BOROUGH_URL"); // of the commands that ask a node
+    known.addAll(List.of("BOROUGH_URL", "BOROUGH_CA", "BOROUGH_CERT", "BOROUGH_KEY")); // of commands that ask a node
     Matcher inImage = Pattern.compile("(BOROUGH_[A-Z_]+)=").matcher(dockerfile());
     assertThat(inImage.results().map(found -> found.group(1))).isNotEmpty().allMatch(known::contains);
     assertThat(manifest.environment(0, "::1").keySet()).filteredOn(name -> name.startsWith("BOROUGH_"))

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
-import io.borough.options.SecurityOptions;
-import io.borough.testing.Certificates;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.AcknowledgedWrites;
@@ -13,6 +11,7 @@ import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.KubernetesManifest;
+import io.borough.verticles.kit.KubernetesSecret;
 import io.borough.verticles.kit.Network;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -35,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three processes live as the pods of {@code deploy/kubernetes/borough.yaml} do: with the manifest's arguments,
  * variables and probes, each in a network namespace. A hosts file stands for DNS, and learns a pod's address only after
- * the pod has started. Prints how long each step took.
+ * the pod has started. Only the gateways differ: they speak plain HTTP, and {@link PodSecretTest} covers their TLS.
+ * Prints how long each step took.
  */
 @ProcessTest
 @LongTest
@@ -50,7 +50,6 @@ class PodsTest {
   private Network network;
   private ForkedCluster cluster;
   private AcknowledgedWrites writes;
-  private Certificates authority; // null for pods without certificates
   private Path hosts;
   private long stepNanos = System.nanoTime();
 
@@ -73,17 +72,9 @@ class PodsTest {
 
   @Test
   void podsOfTheManifestKeepTheirDataAtEveryAddress() throws IOException {
-    live();
-  }
-
-  /** These pods use sockets, and their certificates name none of their addresses. */
-  @Test
-  void podsWithCertificatesKeepTheirDataAtEveryAddress() throws IOException {
-    authority = new Certificates(folder.resolve("secret"));
-    live();
-  }
-
-  private void live() throws IOException {
+    KubernetesSecret secret = new KubernetesSecret(folder.resolve("cluster"));
+    secret.install(folder.resolve("secrets"));
+    secret.mount(manifest, folder.resolve("volume"));
     for (int i = 0; i < PODS; i++) {
       cluster.nodes().add(pod(i));
     }
@@ -123,22 +114,18 @@ class PodsTest {
   /** Makes a pod's volume and its file of options. */
   private ForkedNode pod(int ordinal) throws IOException {
     Path own = Files.createDirectory(folder.resolve("pod-" + ordinal));
-    JsonObject options = new JsonObject(manifest.options());
-    List<String> flags = new ArrayList<>(manifest.flags());
-    if (authority != null) {
-      SecurityOptions files = authority.issue("pod-" + ordinal, manifest.host(ordinal));
-      options.put("security", files.setHttpTls(false).toJson());
-    }
+    JsonObject options = new JsonObject(manifest.options()).put("security", JsonObject.of("httpTls", false));
     List<String> jvm = new ArrayList<>(List.of("-Xmx256m", "-Djdk.net.hosts.file=" + hosts));
     jvm.addAll(manifest.jvmFlags(own));
     Files.writeString(own.resolve("borough.json"), options.encode());
-    return new ForkedNode(own, jvm, flags).startedBy(network.command(ordinal));
+    return new ForkedNode(own, jvm, manifest.flags()).startedBy(network.command(ordinal))
+        .askedWith(Files.readString(folder.resolve("secrets/admin.token")).strip());
   }
 
   /** Starts pods at the present addresses of their namespaces, and waits until they are ready. */
   private void run(int... ordinals) throws IOException {
     for (int i : ordinals) {
-      Map<String, String> environment = manifest.environment(i, network.address(i));
+      Map<String, String> environment = manifest.environment(i, network.address(i), folder.resolve("volume"));
       environment.put("BOROUGH_CONFIG", cluster.node(i).folder().resolve("borough.json").toString());
       cluster.node(i).given(environment).launch();
     }

@@ -69,15 +69,35 @@ public final class KubernetesManifest {
     for (String name : files.fieldNames()) {
       Files.writeString(folder.resolve(name), files.getString(name));
     }
-    String mount = container().getJsonArray("volumeMounts").stream().map(JsonObject.class::cast)
-        .filter(each -> each.getString("name").equals("options")).findFirst().orElseThrow().getString("mountPath");
+    String mount = mountPath("options");
     return Stream.of(environment(0, "").get("JAVA_OPTS").split(" "))
         .map(flag -> flag.replace(mount, folder.toString())).toList();
+  }
+
+  private String mountPath(String volume) {
+    return named(container().getJsonArray("volumeMounts"), volume).getString("mountPath");
+  }
+
+  /** Returns which Secret a pod mounts, and how. */
+  public JsonObject secretVolume() {
+    return named(pod().getJsonArray("volumes"), "secret").getJsonObject("secret");
+  }
+
+  private static JsonObject named(JsonArray list, String name) {
+    return list.stream().map(JsonObject.class::cast).filter(each -> each.getString("name").equals(name))
+        .findFirst().orElseThrow();
   }
 
   /** Returns the name by which DNS knows a pod. */
   public String host(int ordinal) {
     return "borough-" + ordinal + "." + set().getString("serviceName");
+  }
+
+  /** Returns the environment of a process that stands for a pod's container, and has the Secret in that folder. */
+  public Map<String, String> environment(int ordinal, String ip, Path secret) {
+    Map<String, String> environment = environment(ordinal, ip);
+    environment.replaceAll((_, value) -> value.replace(mountPath("secret"), secret.toString()));
+    return environment;
   }
 
   /** Returns the environment of a pod's container. */
