@@ -47,16 +47,25 @@
     <checkstyle.skip>${linters.skip}</checkstyle.skip>
     <spotless.check.skip>${linters.skip}</spotless.check.skip>
 
-    <!-- What runs. Vert.x is published unevenly: this is the newest release that has every module used here. It
-         chooses Netty and Jackson, since an application gets their other halves through vertx-core. -->
-    <vertx.version>5.2.3</vertx.version>
+    <!-- Each library is at its newest release, unless a comment beside it says what blocks that one. -->
+    <!-- What runs. borough-bom gives an application these versions, down to Hazelcast's, and SLF4J's. -->
+    <vertx.version>5.2.5</vertx.version>
+    <vertx-auth-jwt.version>5.2.3</vertx-auth-jwt.version> <!-- not published at 5.2.4 or 5.2.5 -->
+    <vertx-config.version>5.2.4</vertx-config.version> <!-- not published at 5.2.5 -->
+    <!-- Not published at 5.2.5, and its parent pom not at 5.2.4. -->
+    <vertx-opentelemetry.version>5.2.3</vertx-opentelemetry.version>
+    <!-- 5.2.5 needs vertx-eventbus-bridge-common, which is not published at 5.2.5. -->
+    <vertx-web.version>5.2.4</vertx-web.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <!-- Not Jackson 3: users' codecs and Vert.x's DatabindCodec are written for Jackson 2. -->
+    <jackson.version>2.23.1</jackson.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- Members of different minor versions do not join, so a new one needs a stop of all nodes on the event bus. -->
     <hazelcast.version>5.7.0</hazelcast.version>
-    <!-- The version that vertx-micrometer-metrics brings to an application: the registry must be of the same. -->
-    <micrometer.version>1.17.2</micrometer.version>
-    <!-- Check each row of docs/internals/ratis.md with another version. -->
-    <ratis.version>3.3.0</ratis.version>
-    <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
+    <!-- Check each row of docs/internals/ratis.md with another version. RatisVersion names these three. -->
+    <ratis.version>3.3.1</ratis.version>
+    <ratis-metrics-default.version>3.3.0</ratis-metrics-default.version> <!-- not published at 3.3.1 -->
+    <ratis.thirdparty.version>1.1.2</ratis.thirdparty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- A node sends its tables to nodes of the release before: RocksSettings fixes their format. -->
     <rocksdb.version>11.14.0</rocksdb.version>
@@ -116,8 +125,8 @@
     <!-- With the first compiler alone the JVM reserves only 48 MiB for code, which the second tier fills. -->
     <tests.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</tests.compiler>
 
-    <!-- What tests. JUnit 5.14 is the line of vertx-junit5, and so of borough-junit5. -->
-    <junit.version>5.14.5</junit.version>
+    <!-- What tests. borough-junit5 also runs on JUnit 5.14, so it uses no API that only JUnit 6 has. -->
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <cron-utils.version>9.2.1</cron-utils.version>
@@ -165,6 +174,41 @@
         </exclusions>
       </dependency>
       <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-auth-jwt</artifactId>
+        <version>${vertx-auth-jwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-config</artifactId>
+        <version>${vertx-config.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-opentelemetry</artifactId>
+        <version>${vertx-opentelemetry.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-web</artifactId>
+        <version>${vertx-web.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-web-common</artifactId>
+        <version>${vertx-web.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-bridge-common</artifactId>
+        <version>${vertx-web.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-eventbus-bridge-common</artifactId>
+        <version>${vertx-web.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.hazelcast</groupId>
         <artifactId>hazelcast</artifactId>
         <version>${hazelcast.version}</version>
@@ -173,6 +217,27 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -244,11 +309,6 @@
       </dependency>
 
       <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-registry-prometheus</artifactId>
-        <version>${micrometer.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-server</artifactId>
         <version>${ratis.version}</version>
@@ -260,8 +320,18 @@
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-metrics-default</artifactId>
+        <artifactId>ratis-common</artifactId>
         <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-metrics-api</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-metrics-default</artifactId>
+        <version>${ratis-metrics-default.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

@@ -12,7 +12,7 @@
 
   <artifactId>borough-junit5</artifactId>
   <name>borough-junit5</name>
-  <description>A cluster in the JVM of a JUnit 5 test, with faults, a clock to advance, and a strict mode</description>
+  <description>A cluster in the JVM of a JUnit test, with faults, a clock to advance, and a strict mode</description>
 
   <properties>
     <module.name>io.borough.junit5</module.name>
@@ -27,9 +27,31 @@
       <groupId>io.borough</groupId>
       <artifactId>borough-verticles</artifactId>
     </dependency>
+    <!-- Only junit-jupiter-api, but through the aggregate. Maven takes the nearest version, so an application's own
+         junit-jupiter then decides all of JUnit. A direct dependency would put this API beside an engine of JUnit 5. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
+      <artifactId>junit-jupiter</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter-engine</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter-params</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-engine</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-params</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

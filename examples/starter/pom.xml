@@ -23,14 +23,12 @@
     <argLine>${flags.quick} ${flags.quiet}</argLine>
 
     <borough.version>0.1.0-SNAPSHOT</borough.version>
-    <vertx.version>5.2.3</vertx.version>
-    <slf4j.version>2.0.20</slf4j.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- The first import that names an artifact decides its version. -->
+      <!-- Sets the versions of Borough, Vert.x, Netty, Jackson, Micrometer, Hazelcast and SLF4J. -->
       <dependency>
         <groupId>io.borough</groupId>
         <artifactId>borough-bom</artifactId>
@@ -42,20 +40,6 @@
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-bom</artifactId>
-        <version>${slf4j.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-dependencies</artifactId>
-        <version>${vertx.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

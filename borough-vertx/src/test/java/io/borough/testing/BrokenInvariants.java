@@ -36,7 +36,7 @@ public final class BrokenInvariants implements BeforeAllCallback, AfterEachCallb
   public void beforeAll(ExtensionContext context) {
     for (ExtensionContext scope : List.of(context.getRoot(), context)) {
       scope.getStore(ExtensionContext.Namespace.create(BrokenInvariants.class))
-          .getOrComputeIfAbsent(scope.getUniqueId(), id -> Invariants::throwIfBroken, AutoCloseable.class);
+          .computeIfAbsent(scope.getUniqueId(), id -> Invariants::throwIfBroken, AutoCloseable.class);
     }
   }
 

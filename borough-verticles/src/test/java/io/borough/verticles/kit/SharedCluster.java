@@ -20,7 +20,7 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    cluster = outermostStore(context).getOrComputeIfAbsent(LocalCluster.class,
+    cluster = outermostStore(context).computeIfAbsent(LocalCluster.class,
         type -> LocalCluster.inTemporaryFolder().withoutFailOver(), LocalCluster.class).start(3);
   }
 

@@ -40,7 +40,7 @@ public class SharedNode implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    running = SharedCluster.outermostStore(context).getOrComputeIfAbsent(Running.class,
+    running = SharedCluster.outermostStore(context).computeIfAbsent(Running.class,
         type -> new Running(Vertx.vertx(), LocalCluster.inTemporaryFolder()), Running.class);
     LocalCluster cluster = running.cluster();
     if (cluster.nodes().isEmpty()) {

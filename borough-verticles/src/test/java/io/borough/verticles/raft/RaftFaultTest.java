@@ -618,6 +618,33 @@ class RaftFaultTest {
     assertThat(a.get("k")).isEqualTo("v");
   }
 
+  /** Ratis keeps the first voters in a file until the group has applied a configuration. */
+  @Test
+  void theFirstVotersOfAnEarlierOpeningDoNotCount() {
+    a = node("a").start();
+    TestNode b = node("b").start(); // never opens the group, so that no configuration is committed
+    a.open(GROUP, a, b);
+    a.stop();
+    a.start().open(GROUP);
+    assertThat(a.division().getRaftConf().getCurrentPeers()).isEmpty();
+    a.stop();
+    lead(a.start());
+    await(a.put("k", "v"));
+  }
+
+  @Test
+  void aReplicaThatCannotStoreAConfigurationFails() throws IOException {
+    startLeader();
+    TestNode b = node("b").start();
+    a.grow(GROUP, b);
+    TestNode c = node("c").start();
+    c.open(GROUP);
+    await().atMost(PATIENCE).until(() -> b.state().appliedIndex() >= a.state().appliedIndex());
+    Files.createDirectories(folder.resolve("b").resolve(GROUP.toString()).resolve("current/raft-meta.conf.tmp/full"));
+    a.answer(new ChangeGroup(TestNode.SHARD, List.of(a.nodeId(), b.nodeId()), List.of(a.row(), b.row(), c.row())));
+    await().atMost(PATIENCE).until(() -> b.failedReplicas() == 1);
+  }
+
   /** A founder that began its group anew would lead it with nothing in its store; a follower would vote twice. */
   @Test
   void aReplicaWhoseFolderIsGoneDoesNotComeBackEmpty() throws IOException {

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Stops a connection's reads while the body of the request that has upgraded it to HTTP/2 (h2c) waits for its reader.
  *
- * <p>That body still comes as HTTP/1.1, so no window of HTTP/2 limits it. Vert.x relies on those windows, and queues
- * whatever arrives for a paused request.
+ * <p>That body still comes as HTTP/1.1, so no window of HTTP/2 limits it. Vert.x 5.2.3 queues whatever arrives for a
+ * paused request. Vert.x 5.2.5 stops the reads itself, by the same switch of the channel as this class.
  *
  * <p>Nor can the client widen the response's window before the body's end. A reader may wait for its own response, so
  * the reads go on once the response has filled that window, until the heap is about to run out.
@@ -158,10 +158,13 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
           + " while its response streams, and the heap is full" + REMEDY));
     }
     hold(outOfMemory || piledUp && !mustRead);
+    if (!holding) { // begins before Vert.x's handler of upgrades, which drops a read while the request is paused
+      channel.pipeline().context(HttpObjectDecoder.class).read();
+    }
   }
 
   private void hold(boolean wanted) {
-    if (holding != wanted) {
+    if (wanted || holding) {
       holding = wanted;
       channel.config().setAutoRead(!wanted);
     }
@@ -191,6 +194,7 @@ final class UpgradeBackpressure extends ChannelDuplexHandler {
     hold(false);
     if (added && channel.pipeline().context(this) != null) { // a closed channel has no handlers
       channel.pipeline().remove(this);
+      channel.read(); // in place of a read that this handler has dropped
     }
     added = false;
     if (abandoned) { // Vert.x would take further requests for the rest of the body

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 final class LibraryVersions {
   private static final Pattern MAJOR_AND_MINOR = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})");
   private static final String NEEDED = "Borough needs Vert.x 5.1 or newer and Jackson 2.16 or a newer 2.x";
-  /** The version that the root pom's Vert.x brings. */
-  private static final String NETTY = "4.2.20.Final";
+  /** The version in the root pom. */
+  private static final String NETTY = "4.2.22.Final";
 
   private LibraryVersions() {}
 

@@ -75,8 +75,10 @@ final class ExampleBuild {
     Files.copy(Poms.ROOT, installed("borough-parent", "pom"));
     install("borough-vertx", "borough-vertx", origin(Borough.class));
     install("borough-verticles", "borough-verticles", origin(NodeProvider.class));
+    String properties = Files.readString(Poms.ROOT).split("</?properties>")[1];
     Files.writeString(installed("borough-bom", "pom"), Files.readString(Path.of("../borough-verticles/bom/pom.xml"))
-        .replaceAll("</?parent>|<artifactId>borough-parent</artifactId>|<relativePath>.*", ""));
+        .replace("</parent>", "<properties>" + properties + "</properties>")
+        .replaceAll("<parent>|<artifactId>borough-parent</artifactId>|<relativePath>.*", ""));
   }
 
   private void install(String module, String directory, Path classes) throws Exception {

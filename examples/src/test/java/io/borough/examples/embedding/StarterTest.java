@@ -23,7 +23,7 @@ class StarterTest {
   @Test
   void itsVersionsAreThoseOfThisBuild() throws Exception {
     assertThat(text(POM, "/project/properties/borough.version")).isEqualTo(text(Poms.ROOT, "/project/version"));
-    Stream<String> properties = Stream.of("maven.compiler.release", "vertx.version", "slf4j.version", "junit.version")
+    Stream<String> properties = Stream.of("maven.compiler.release", "junit.version")
         .map(name -> "/project/properties/" + name);
     Stream<String> plugins = Stream.of("maven-resources", "maven-compiler", "maven-surefire", "maven-jar", "exec-maven")
         .map(name -> "//plugin[artifactId='" + name + "-plugin']/version");

@@ -19,6 +19,10 @@ class VersionsDocTest {
   void thePlatformsPageHasTheVersionsOfThisBuild() throws Exception {
     assertThat(versions("reference/platforms.md", "(?m)^\\| ([^|]+) \\| (\\d\\S*) \\|")).containsExactlyInAnyOrder(
         "Vert.x " + inPom("vertx"),
+        "`vertx-web` " + inPom("vertx-web"),
+        "`vertx-config` " + inPom("vertx-config"),
+        "`vertx-auth-jwt` " + inPom("vertx-auth-jwt"),
+        "`vertx-opentelemetry` " + inPom("vertx-opentelemetry"),
         "Netty " + Version.identify().get("netty-transport").artifactVersion(),
         "Jackson " + PackageVersion.VERSION,
         "Apache Ratis " + inPom("ratis"),
@@ -35,8 +39,6 @@ class VersionsDocTest {
     assertThat(versions("start/installation.md", "([\\w-]+)(?::|</artifactId><version>)(\\d[\\w.-]+)")).containsOnly(
         "borough-bom " + Poms.text(Poms.ROOT, "/project/version"),
         "vertx-dependencies " + inPom("vertx"),
-        "slf4j-bom " + inPom("slf4j"),
-        "slf4j-simple " + inPom("slf4j"),
         "maven-compiler-plugin " + Poms.text(Poms.ROOT, "//plugin[artifactId='maven-compiler-plugin']/version"));
   }
 

@@ -36,6 +36,7 @@ public final class VoteFiles {
 
   private final GuardedFile vote;
   private final GuardedFile configuration;
+  private final Path bootstrap;
 
   /** The content of {@code raft-meta}. */
   private record Vote(long term, String votedFor) {
@@ -68,6 +69,7 @@ public final class VoteFiles {
   public VoteFiles(Path current) {
     vote = new GuardedFile(current.resolve("raft-meta"));
     configuration = new GuardedFile(current.resolve("raft-meta.conf"));
+    bootstrap = current.resolve("raft-meta.bootstrap");
   }
 
   /**
@@ -102,7 +104,7 @@ public final class VoteFiles {
   }
 
   /**
-   * Checks that Ratis has stored the configuration of an entry, or a later one. Ratis only logs a failure to do so.
+   * Checks that Ratis has stored the configuration of an entry, or a later one. Ratis may not notice a full disk.
    *
    * @throws FileSystemException when it has not
    */
@@ -144,9 +146,14 @@ public final class VoteFiles {
    * Restores, before Ratis reads the files, single bytes that have changed, files that were not written to their end,
    * and a configuration that is older than its copy.
    *
+   * <p>Also deletes {@code raft-meta.bootstrap}, where Ratis keeps a group's first voters until a configuration is
+   * applied. Whoever opens a group names those voters, or none for a replica that must wait for a leader. Ratis would
+   * prefer that file to none, even a part of it with fewer voters, and would refuse to open the group with others.
+   *
    * @return what is damaged beyond that; null when Ratis can read the files
    */
   public synchronized FileProblem repair() throws IOException {
+    Files.deleteIfExists(bootstrap);
     return read(true);
   }
 

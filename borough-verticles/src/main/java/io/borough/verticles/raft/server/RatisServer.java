@@ -233,6 +233,9 @@ public final class RatisServer implements AutoCloseable {
     stateMachine.health().leadOnlyFrom(folders.floors().of(group));
     RaftServer.Division division = add(groupId, initial, stateMachine);
     stateMachine.opened(division.getRaftLog());
+    if (division.getInfo().getLifeCycleState().isClosingOrClosed()) { // as when it cannot store a configuration
+      stateMachine.health().fail("it could not apply its log", new IOException("Ratis has closed it on opening"));
+    }
     try {
       folders.keep(group);
       return division;

@@ -16,12 +16,15 @@ import org.slf4j.Logger;
  */
 public final class RatisVersion {
   /** The versions in the root pom. */
-  static final String RATIS = "3.3.0";
-  static final String THIRD_PARTY = "1.1.0";
+  static final String RATIS = "3.3.1";
+  static final String DEFAULT_METRICS = "3.3.0";
+  static final String THIRD_PARTY = "1.1.2";
+
+  /** The artifacts that have the version {@link #RATIS}. */
+  static final List<String> ARTIFACTS = List.of("ratis-server", "ratis-server-api", "ratis-grpc",
+      "ratis-common", "ratis-client", "ratis-proto", "ratis-metrics-api");
 
   private static final Logger LOG = EscapingLogger.of(RatisVersion.class);
-  private static final List<String> ARTIFACTS = List.of("ratis-server", "ratis-server-api", "ratis-grpc",
-      "ratis-common", "ratis-client", "ratis-proto", "ratis-metrics-api", "ratis-metrics-default");
 
   private RatisVersion() {}
 
@@ -32,6 +35,7 @@ public final class RatisVersion {
    */
   public static void check() {
     ARTIFACTS.forEach(artifact -> check(artifact, of(artifact), RATIS));
+    check("ratis-metrics-default", of("ratis-metrics-default"), DEFAULT_METRICS);
     check("ratis-thirdparty-misc", of("ratis-thirdparty-misc"), THIRD_PARTY);
   }
 

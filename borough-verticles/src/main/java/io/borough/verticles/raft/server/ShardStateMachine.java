@@ -434,6 +434,7 @@ public final class ShardStateMachine extends GroupStateMachine {
 
   @Override
   public void close() {
+    failIfClosedBeforeConfiguration();
     stopCacheEviction();
     synchronized (lock) {
       closed = true;

@@ -19,7 +19,7 @@ import java.util.function.Function;
  * Holds reads back until this node is known to lead their shard and its store has every write that was acknowledged
  * before the read arrived.
  *
- * <p>Ratis 3.3.0 has a linearizable read of its own, which asks no other voter when nothing was written since the last
+ * <p>Ratis 3.3 has a linearizable read of its own, which asks no other voter when nothing was written since the last
  * read, so that a deposed leader answers with old data. Here the leader asks other voters in a {@link ReadIndexRound}
  * that begins after the reads have arrived. Reads that arrive during a round wait for the next one. A round asks as
  * many voters as a majority takes, and further ones when a voter refuses or is slow. Questions of all shards to the

@@ -25,7 +25,7 @@ final class NativeOrder implements Comparator<String> {
   /** Returns whether a file is written under another name, synced and then renamed. */
   static boolean isReplaced(String name) {
     return isOfRocksDb(name) || name.equals("raft-meta") || name.equals("raft-meta.conf")
-        || name.endsWith(".md5");
+        || name.equals("raft-meta.bootstrap") || name.endsWith(".md5");
   }
 
   private static boolean isOfRocksDb(String name) {

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class RatisVersionTest {
   @Test
   void theTestedVersionsAreThoseOfTheBuild() {
-    assertThat(RatisVersion.of("ratis-server")).isEqualTo(RatisVersion.RATIS);
+    assertThat(RatisVersion.ARTIFACTS).map(RatisVersion::of).containsOnly(RatisVersion.RATIS);
+    assertThat(RatisVersion.of("ratis-metrics-default")).isEqualTo(RatisVersion.DEFAULT_METRICS);
     assertThat(RatisVersion.of("ratis-thirdparty-misc")).isEqualTo(RatisVersion.THIRD_PARTY);
   }
 

@@ -27,7 +27,7 @@ class OtherRatisTest {
         .running(jar + File.pathSeparator + System.getProperty("java.class.path"))) {
       assertThat(node.launch().await()).isEqualTo(1);
       assertThat(node.errors().lines().filter(line -> line.startsWith("borough node: "))).singleElement().asString()
-          .contains("ratis-common 3.1.3", "3.3.0");
+          .contains("ratis-common 3.1.3", "3.3.1");
       assertThat(node.data()).doesNotExist();
     }
   }
