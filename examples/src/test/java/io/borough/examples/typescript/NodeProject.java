@@ -23,7 +23,7 @@ final class NodeProject {
   private static final Path SOURCE = Path.of("typescript").toAbsolutePath();
   private static final Path PACKAGES = SOURCE.resolve("node_modules");
   private static final Path GENERATOR = PACKAGES.resolve("openapi-typescript/bin/cli.js");
-  private static final Path COMPILER = PACKAGES.resolve("typescript/bin/tsc");
+  private static final Path COMPILER = PACKAGES.resolve("typescript7/bin/tsc");
   private static final String NODE = System.getProperty("borough.nodejs", "node");
 
   private final Path folder;
