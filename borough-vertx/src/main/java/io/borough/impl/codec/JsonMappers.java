@@ -59,8 +59,8 @@ public final class JsonMappers {
         ((DefaultSerializerProvider) source.getSerializerProvider()).copy(),
         new DefaultDeserializationContext.Impl(source.getDeserializationContext().getFactory()));
     mapper.setTypeFactory(source.getTypeFactory())
-        .setConfig(source.getSerializationConfig())
-        .setConfig(source.getDeserializationConfig())
+        .setConfig(source.getSerializationConfig().withInsertedAnnotationIntrospector(new StoredForms()))
+        .setConfig(source.getDeserializationConfig().withInsertedAnnotationIntrospector(new StoredForms()))
         .setSerializerFactory(source.getSerializerFactory())
         .setInjectableValues(source.getInjectableValues())
         .disable(SerializationFeature.WRAP_ROOT_VALUE)

@@ -88,7 +88,8 @@ final class ShapeInspection {
         return false;
       }
     }
-    return config.getAnnotationIntrospector().getClass() == JacksonAnnotationIntrospector.class
+    return config.getAnnotationIntrospector().allIntrospectors().stream().map(Object::getClass).toList()
+        .equals(List.of(StoredForms.class, JacksonAnnotationIntrospector.class))
         && config.getProblemHandlers() == null && config.getActiveView() == null && !config.useRootWrapping()
         && !config.isEnabled(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
   }
