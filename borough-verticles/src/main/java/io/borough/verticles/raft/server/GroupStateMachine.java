@@ -83,25 +83,6 @@ public class GroupStateMachine extends BaseStateMachine {
     return log;
   }
 
-  /**
-   * Fails this replica if it is closed before a committed configuration. Ratis closes a replica that cannot store one,
-   * and reports nothing. Only a failed replica is counted, and waits for its disk before it is reopened. May block.
-   */
-  void failIfClosedBeforeConfiguration() {
-    long next = getLastAppliedTermIndex().getIndex() + 1;
-    if (log == null || health.hasFailed() || next > log.getLastCommittedIndex()) {
-      return;
-    }
-    try {
-      LogEntryProto entry = log.get(next);
-      if (entry != null && entry.hasConfigurationEntry()) {
-        health.fail("its configuration could not be stored", new IOException("Ratis has stopped at entry " + next));
-      }
-    } catch (IOException | IllegalStateException e) { // the log is closed already
-      LOG.debug("{}: entry {} cannot be read", getId(), next, e);
-    }
-  }
-
   /** Prepares the log for being closed, which Ratis does after it has closed the state machine. */
   void stopCacheEviction() {
     if (log != null) {
