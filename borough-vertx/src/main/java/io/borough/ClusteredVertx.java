@@ -24,8 +24,9 @@ import io.vertx.core.json.JsonObject;
  * reaches, or is the only one. It fails, and leaves nothing open, with:
  *
  * <ul>
- *   <li>{@code INVALID_OPTION} for an option that a node would refuse, for the transport {@code SOCKETS}, or if the
- *       {@code EventBusOptions} have another address, time or TLS setting than Borough gives them;
+ *   <li>{@code INVALID_OPTION} for an option that a node would refuse, for the transport {@code SOCKETS}, for
+ *       Vert.x's high availability, or if the {@code EventBusOptions} have another address, time or TLS setting than
+ *       Borough gives them;
  *   <li>{@code ADDRESS_IN_USE};
  *   <li>{@code PROVIDER_MISSING} without Hazelcast;
  *   <li>{@code UNSUPPORTED} with a Hazelcast before 5.7, or if the members have another minor version of it.

@@ -77,8 +77,8 @@ final class BusTransport extends NodeTransport {
   public ChannelFactory<? extends Channel> channelFactory(boolean domainSocket) {
     ChannelFactory<? extends Channel> plain = super.channelFactory(domainSocket);
     ChannelFactory<Channel> quiet = () -> plain.newChannel().pipeline()
-        .addFirst(new QuietReset(), new DeadConnections(DeadConnections.DIALLED_SECONDS), new OversizedMessages())
-        .channel();
+        .addFirst(new QuietReset(), new DeadConnections(DeadConnections.DIALLED_SECONDS),
+            new BusWriteGuard(this::client)).channel();
     return QuietReset.isWanted() ? quiet : plain;
   }
 }

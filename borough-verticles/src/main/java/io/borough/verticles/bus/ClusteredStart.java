@@ -22,6 +22,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.tracing.TracingOptions;
 import java.net.BindException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -49,8 +50,8 @@ final class ClusteredStart {
   /** An open Vert.x and its ports. */
   record Opened(Vertx vertx, RejoiningClusterManager manager, Ports ports) {}
 
-  /** The address of this member and the ports that a start has chosen. */
-  record Ports(HostAddress host, BusEndpoint hazelcast, BusEndpoint bus) {}
+  /** The address of this member and the ports that a start has chosen, and the expiry of its certificate. */
+  record Ports(HostAddress host, BusEndpoint hazelcast, BusEndpoint bus, Instant certificateExpiry) {}
 
   /**
    * Prepares a start.
@@ -100,12 +101,12 @@ final class ClusteredStart {
   private Ports choosePorts(int portBefore, int busPortBefore) {
     HostAddress host = HostAddress.of(options, names);
     NodeCertificates.requireFor(host.bound(), options.getSecurity());
-    NodeCertificates.check(options); // a client would otherwise wait for a cluster that refuses it
+    Instant expiry = NodeCertificates.check(options); // a client would otherwise wait for a cluster that refuses it
     FreePorts free = new FreePorts(host.bound());
     int port = free.choose("port", options.getPort(), portBefore);
     int busPort = free.choose("busPort", options.getBusPort(), busPortBefore);
     return new Ports(host, BusEndpoint.of(host, port, options.getAdvertisedPort()),
-        BusEndpoint.of(host, busPort, options.getAdvertisedBusPort()));
+        BusEndpoint.of(host, busPort, options.getAdvertisedBusPort()), expiry);
   }
 
   private Future<Opened> start(Ports ports, List<String> peers, int portBefore) {
@@ -118,6 +119,7 @@ final class ClusteredStart {
     HostResolver namesOfPeers = names.ofNodesLike(ports.host.ip());
     RejoiningClusterManager manager = HazelcastSettings.manager(options.getClusterName(), ports.hazelcast, restarts,
         () -> SeedAddresses.of(members, namesOfPeers).found());
+    manager.certificateExpiry(ports.certificateExpiry);
     // The bus binds its port only after the join, which takes seconds. A member that fails then disturbs other joins.
     PortReservation busPort = new PortReservation(ports.bus.bound());
     manager.afterJoin(busPort::close);
@@ -161,10 +163,11 @@ final class ClusteredStart {
       return ErrorCode.ADDRESS_IN_USE.failure("port or busPort: " + Failures.messageOf(cause), cause);
     }
     if (cause instanceof IllegalStateException && "Node failed to start!".equals(cause.getMessage())) {
-      return ErrorCode.UNSUPPORTED.failure("the members at " + peers + " refuse this one, which has Hazelcast "
+      return ErrorCode.UNSUPPORTED.failure("the members at " + peers + " do not admit this one, which has Hazelcast "
           + HazelcastLibrary.version() + ". They have another minor version of Hazelcast, as Borough 14 and earlier"
-          + " releases do, or another configuration; Hazelcast's log says which. To upgrade a cluster on the event"
-          + " bus, stop all of its nodes, clients and other members, and then start them with the new version", cause);
+          + " releases do, or another configuration, or the join has timed out; Hazelcast's log says which. To upgrade"
+          + " a cluster with Hazelcast, stop all of its nodes, clients and other members, and then start them with the"
+          + " new version", cause);
     }
     String why = Failures.messageOf(root);
     return ErrorCode.UNAVAILABLE.failure("the clustered Vert.x did not start: "

@@ -99,6 +99,11 @@ public final class ClusteredVertxBuilder implements VertxBuilder {
           + " Hazelcast cannot have them. Leave transport out to connect the nodes by the event bus, or give"
           + " ClusteredVertx a copy of the options with the transport BUS, and a port and base of its own");
     }
+    if (vertxOptions.isHAEnabled()) {
+      throw ErrorCode.INVALID_OPTION.failure("VertxOptions.haEnabled: Hazelcast would carry the verticles'"
+          + " configurations in the clear, and let any member name a class to deploy. Use a singleton or the"
+          + " BoroughClusterManager of io.borough:borough-cluster");
+    }
     HazelcastLibrary.require();
     ClusteredStart.Template template = new ClusteredStart.Template(plainBuilder(), vertxOptions, false);
     return new ClusteredStart(member, HostResolver.OF_MACHINE, new PortGuards(Ticker.SYSTEM), template)

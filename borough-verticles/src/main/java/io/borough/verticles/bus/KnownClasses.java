@@ -5,6 +5,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.JavaSerializationFilterConfig;
 import io.vertx.spi.cluster.hazelcast.impl.HazelcastNodeInfo;
 import io.vertx.spi.cluster.hazelcast.impl.HazelcastRegistrationInfo;
+import java.io.Serializable;
 
 /**
  * The class loader of Hazelcast, which refuses it all classes but its own, those of Vert.x's addresses, and the JDK's
@@ -42,11 +43,21 @@ final class KnownClasses extends ClassLoader {
   /** Throws no {@code ClassNotFoundException} for a refused class: Hazelcast would then ask other loaders. */
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    boolean isKnown = ALLOWED.isListed(name) && !BLOCKED.isListed(name) || name.startsWith(JCACHE);
-    if (!isKnown && isAskedByHazelcast()) {
+    if (!isKnown(name) && isAskedByHazelcast()) {
       throw new SecurityException("Hazelcast is not allowed to load the class " + name);
     }
     return super.loadClass(name, resolve);
+  }
+
+  /** Hazelcast calls a constructor before it looks at the type, and some of the JDK's open files or start threads. */
+  private boolean isKnown(String name) throws ClassNotFoundException {
+    if (!ALLOWED.isListed(name) || BLOCKED.isListed(name)) {
+      return name.startsWith(JCACHE);
+    } else if (!name.startsWith("java.")) {
+      return true;
+    }
+    Class<?> type = getParent().loadClass(name);
+    return Serializable.class.isAssignableFrom(type) || type.isInterface() || type == Object.class; // as in an array
   }
 
   /** This is also the context loader of Hazelcast's threads, on which the application's loggers and codecs run. */

@@ -26,6 +26,7 @@ import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,6 +60,7 @@ final class RejoiningClusterManager implements ClusterManager, OverHazelcast {
   private DeferredRemovals registrationListener;
   private NodeListener nodeListener;
   private volatile NodeInfo nodeInfo;
+  private volatile Instant certificateExpiry = Instant.MAX;
   private volatile Runnable afterJoin = () -> {};
   private volatile Runnable beforeLeave = () -> {};
 
@@ -73,6 +75,15 @@ final class RejoiningClusterManager implements ClusterManager, OverHazelcast {
   @Override
   public HazelcastClusterManager current() {
     return now;
+  }
+
+  @Override
+  public Instant certificateExpiry() {
+    return certificateExpiry;
+  }
+
+  void certificateExpiry(Instant expiry) {
+    certificateExpiry = expiry;
   }
 
   /** Sets what runs when the first Hazelcast has joined, before Vert.x starts its event bus. */

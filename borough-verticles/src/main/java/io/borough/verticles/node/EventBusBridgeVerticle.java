@@ -1,8 +1,10 @@
 package io.borough.verticles.node;
 
 import io.borough.impl.client.bus.NodeBus;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import org.slf4j.Logger;
 
 /**
  * Serves the cluster's addresses on the event bus, which are deprecated in favour of exposed addresses.
@@ -12,6 +14,8 @@ import io.vertx.core.VerticleBase;
  * verticle closes too. Thread: one event loop.
  */
 public final class EventBusBridgeVerticle extends VerticleBase {
+  private static final Logger LOG = EscapingLogger.of(EventBusBridgeVerticle.class);
+
   private final NodeBus bus;
   private final boolean isProtected;
 
@@ -28,7 +32,11 @@ public final class EventBusBridgeVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    return isProtected ? bus.serveCluster() : Future.succeededFuture();
+    if (isProtected) {
+      return bus.serveCluster();
+    }
+    LOG.info("The node has certificates and this event bus has no mutual TLS, so only exposed addresses are served");
+    return Future.succeededFuture();
   }
 
   @Override

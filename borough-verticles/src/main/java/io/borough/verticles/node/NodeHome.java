@@ -7,7 +7,6 @@ import io.borough.impl.node.UnusedOptions;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.bus.BusProtection;
-import io.borough.impl.transport.bus.OverHazelcast;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.backup.store.BackupStores;
@@ -113,7 +112,7 @@ public record NodeHome(DataFolder folder, HostAddress host, NodeCertificates cer
       unused = UnusedOptions.onSockets(options);
     } else if (given != null && !given.isClustered()) {
       unused = UnusedOptions.onLocalBus(options);
-    } else if (given != null && !OverHazelcast.isBuiltByBorough(given)) {
+    } else if (given != null) {
       BusAddresses bus = BusAddresses.of(given);
       unused = UnusedOptions.onClusteredBus(options, bus.port(), bus.busPort());
     }

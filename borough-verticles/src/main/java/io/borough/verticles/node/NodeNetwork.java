@@ -1,5 +1,6 @@
 package io.borough.verticles.node;
 
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.node.OwnPlainVertx;
 import io.borough.impl.node.ResourceStack;
@@ -86,9 +87,14 @@ final class NodeNetwork {
 
   /** Opens the network. Completes when messages can be sent and received. */
   Future<Connected> open() {
-    if (certificates != null && (given == null ? !transport.isSockets() : OverHazelcast.isBuiltByBorough(given))) {
-      certificates.keepInUse();
-    }
+    return openTransport().onSuccess(opened -> {
+      if (certificates != null && Contexts.clusterManager(opened.vertx()) instanceof OverHazelcast built) {
+        certificates.keepInUse(built.certificateExpiry());
+      }
+    });
+  }
+
+  private Future<Connected> openTransport() {
     if (!transport.isSockets()) {
       return openBus();
     }

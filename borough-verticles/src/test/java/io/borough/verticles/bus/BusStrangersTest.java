@@ -10,6 +10,7 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.config.SerializationConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.nio.ClassLoaderUtil;
 import com.hazelcast.map.IMap;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
@@ -41,6 +42,7 @@ import io.vertx.spi.cluster.hazelcast.impl.ConversionUtils;
 import java.io.Serializable;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -136,6 +138,13 @@ class BusStrangersTest {
         hazelcast.getMap("held").put("key", new ConversionUtils().<Object>convertParam(new JsonObject())));
     IMap<String, Object> values = hazelcastOfNode().getMap("held");
     assertThatThrownBy(() -> values.get("key")).hasStackTraceContaining("is not allowed");
+  }
+
+  @Test
+  void ofTheJdkOnlyValuesAreLoaded() throws ClassNotFoundException {
+    ClassLoader loader = hazelcastOfNode().getConfig().getClassLoader();
+    assertThat(ClassLoaderUtil.loadClass(loader, "java.util.UUID")).isEqualTo(UUID.class);
+    assertThatThrownBy(() -> ClassLoaderUtil.loadClass(loader, "java.util.Timer")).hasMessageContaining("not allowed");
   }
 
   @Test

@@ -29,7 +29,9 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.shareddata.SharedData;
 import io.vertx.micrometer.MicrometerMetricsOptions;
 import io.vertx.micrometer.backends.BackendRegistries;
@@ -124,6 +126,26 @@ class ClusteredVertxTest {
   }
 
   @Test
+  void aCertificateOfAnotherClusterOfTheSameAuthorityGetsNoMessage() throws IOException {
+    Certificates authority = new Certificates(folder);
+    SecurityOptions other = authority.issue("other", "borough://other/node/other");
+    List<Buffer> received = new CopyOnWriteArrayList<>();
+    int otherPort = await(taps.createNetServer(new NetServerOptions().setSsl(true)
+        .setKeyCertOptions(new PemKeyCertOptions().setCertPath(other.getCertPath()).setKeyPath(other.getKeyPath())))
+        .connectHandler(socket -> socket.handler(received::add)).listen(0, HOST)).actualPort();
+    BoroughOptions first = new BoroughOptions().setPort(free.choose("port", 0, 0))
+        .setBusPort(free.choose("busPort", 0, 0)).setAdvertisedBusPort(otherPort)
+        .setSecurity(authority.issue("node", HOST));
+    await(join(ClusteredVertx.builder(first)).eventBus().consumer("secrets", message -> { }).completion());
+    Vertx sender = join(ClusteredVertx.builder(
+        new BoroughOptions().setBase(List.of(HOST + ":" + first.getPort())).setSecurity(first.getSecurity())));
+
+    assertThatThrownBy(sender.eventBus().request("secrets", SENT)::await)
+        .hasMessageContaining("its certificate is refused");
+    assertThat(received).isEmpty();
+  }
+
+  @Test
   void aMemberWithoutANodePublishesItsLostConsumersAgain() {
     Vertx vertx = join(ClusteredVertx.builder(new BoroughOptions()));
     await(vertx.eventBus().consumer("mine", message -> { }).completion());
@@ -192,6 +214,10 @@ class ClusteredVertxTest {
         ErrorCode.INVALID_OPTION, "without certificates");
     assertRefused(ClusteredVertx.builder(new BoroughOptions().setAdvertisedPort(1)), ErrorCode.INVALID_OPTION,
         "advertisedPort");
+    assertRefused(ClusteredVertx.builder(new BoroughOptions()).with(new VertxOptions().setHAEnabled(true)),
+        ErrorCode.INVALID_OPTION, "haEnabled");
+    assertRefused(ClusteredVertx.builder(new BoroughOptions().setSecurity(
+        new Certificates(folder).issue("shop", "borough://shop/client/shop"))), ErrorCode.INVALID_OPTION, "shop");
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
       assertRefused(ClusteredVertx.builder(new BoroughOptions().setBusPort(taken.getLocalPort())),
           ErrorCode.ADDRESS_IN_USE, "busPort");

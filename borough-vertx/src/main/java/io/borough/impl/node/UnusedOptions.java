@@ -88,7 +88,9 @@ public final class UnusedOptions {
   }
 
   private UnusedOptions transportPorts(BoroughOptions options, int port, int busPort) {
-    return port("port", options.getPort(), port).port("busPort", options.getBusPort(), busPort)
+    // The ports are those that others reach, so a bound one may differ if it is forwarded.
+    return port("port", port > 0 && options.getAdvertisedPort() == port ? 0 : options.getPort(), port)
+        .port("busPort", busPort > 0 && options.getAdvertisedBusPort() == busPort ? 0 : options.getBusPort(), busPort)
         .port("advertisedPort", options.getAdvertisedPort(), port)
         .port("advertisedBusPort", options.getAdvertisedBusPort(), busPort);
   }

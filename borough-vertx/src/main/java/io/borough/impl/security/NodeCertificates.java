@@ -95,15 +95,22 @@ public final class NodeCertificates implements AutoCloseable {
   }
 
   /**
-   * Reads and checks the files that the options name, as {@link #open} does, and keeps nothing open. Blocks on the
-   * disk.
+   * Reads and checks the files that the options name, as {@link #open} does, and also whether a client's certificate is
+   * of this cluster. Keeps nothing open. Blocks on the disk.
    *
+   * @return when the certificate or one of its signers expires; {@link Instant#MAX} without certificates
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION}; the message begins with the option
    */
-  public static void check(BoroughOptions options) {
-    NodeCertificates opened = open(options);
-    if (opened != null) {
-      opened.close();
+  public static Instant check(BoroughOptions options) {
+    try (NodeCertificates opened = open(options)) {
+      if (opened == null) {
+        return Instant.MAX;
+      }
+      opened.identify(opened.state.now().own());
+      return opened.expiry();
+    } catch (CertificateException e) {
+      throw CertificateFiles.refused("security.certPath", options.getSecurity().getCertPath() + ": " + e.getMessage(),
+          null);
     }
   }
 
@@ -167,11 +174,11 @@ public final class NodeCertificates implements AutoCloseable {
   }
 
   /**
-   * Notes that a part of the node keeps the present certificate until the node is restarted, as Vert.x's event bus
-   * does. Its expiry then counts also after the files have changed.
+   * Notes that the node's event bus keeps a certificate until its Vert.x is closed. That one's expiry then counts also
+   * after the files have changed.
    */
-  public void keepInUse() {
-    keptExpiry = state.now().expiry();
+  public void keepInUse(Instant expiry) {
+    keptExpiry = expiry;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.borough.impl.transport.bus;
 import io.borough.impl.async.Contexts;
 import io.vertx.core.Vertx;
 import io.vertx.core.spi.cluster.ClusterManager;
+import java.time.Instant;
 
 /**
  * The cluster manager of a Vert.x that Borough has built. It delegates to the one of vertx-hazelcast, whose bus
@@ -16,4 +17,7 @@ public interface OverHazelcast {
 
   /** Returns the manager to which it delegates at present. */
   ClusterManager current();
+
+  /** Returns when the certificate of the event bus expires; {@link Instant#MAX} without one. */
+  Instant certificateExpiry();
 }
