@@ -29,17 +29,17 @@
     <maven.deploy.skip>true</maven.deploy.skip>
 
     <borough.version>0.1.0-SNAPSHOT</borough.version>
-    <!-- The peers are the versions that docs/reference/performance.md has measured. -->
-    <rheakv.version>1.3.15</rheakv.version>
-    <pekko.version>1.7.0</pekko.version>
-    <pekko.jdbc.version>1.1.1</pekko.jdbc.version>
+    <!-- The newest release of each peer. docs/reference/performance.md names the versions that its figures are of. -->
+    <rheakv.version>1.3.15.bugfix</rheakv.version>
+    <pekko.version>2.1.0</pekko.version>
+    <pekko.jdbc.version>2.0.0</pekko.jdbc.version>
     <dbos.version>1.1.0-m6</dbos.version>
     <!-- The one that DBOS comes with. -->
     <dbos.hikari.version>7.1.0</dbos.hikari.version>
     <postgresql.driver.version>42.7.15</postgresql.driver.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
   </properties>
 
   <dependencyManagement>

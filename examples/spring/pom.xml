@@ -16,6 +16,7 @@
 
   <properties>
     <java.version>25</java.version>
+    <h2.version>2.6.260</h2.version> <!-- newer than the one that Spring Boot chooses -->
     <borough.version>0.1.0-SNAPSHOT</borough.version>
   </properties>
 

@@ -19,6 +19,7 @@ final class Jvm {
       "-Djava.util.concurrent.ForkJoinPool.common.parallelism=" + Math.max(2, CORES - 1),
       "--add-modules=java.se", "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
       "--add-opens=java.base/java.lang=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+      "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", // for the Agrona in Pekko's transport
       "--add-opens=java.management/sun.management=ALL-UNNAMED",
       "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED",
       "-Dhazelcast.phone.home.enabled=false", "-Dhazelcast.logging.type=slf4j",
