@@ -20,10 +20,12 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
-    <!-- The version of vertx-kafka-client's kafka-clients. The enforcer fails the build when the two differ. -->
-    <kafka.version>4.2.0</kafka.version>
-    <!-- The broker's version of Scala. One of its libraries asks for an older one. -->
-    <scala.version>2.13.17</scala.version>
+    <!-- Of the broker, and of the client within vertx-kafka-client, which asks for an older one. -->
+    <kafka.version>4.4.0</kafka.version>
+    <!-- vertx-sql-client-codec is not published at 5.2.5, and vertx-pg-client not at 5.2.4. -->
+    <vertx-sql.version>5.2.3</vertx-sql.version>
+    <!-- Not Scala 3: the broker is built for 2.13. Its libraries ask for different patch releases. -->
+    <scala.version>2.13.18</scala.version>
     <!-- All tests run, one class after another in one JVM. -->
     <tests.tags/>
     <tests.forks>1</tests.forks>
@@ -32,6 +34,26 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-pg-client</artifactId>
+        <version>${vertx-sql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-sql-client</artifactId>
+        <version>${vertx-sql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-sql-client-codec</artifactId>
+        <version>${vertx-sql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
