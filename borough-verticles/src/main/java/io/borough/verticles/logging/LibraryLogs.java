@@ -42,6 +42,7 @@ public enum LibraryLogs {
       new Default(LibraryLogs.HAZELCAST_FACTORY, Level.ERROR),
       new Default("com.hazelcast.spi.impl.operationservice", Level.ERROR),
       new Default("com.hazelcast.spi.impl.eventservice.impl.operations", Level.ERROR), // repeated as members join
+      new Default("com.hazelcast.internal.server.tcp.TcpServerConnection", Level.ERROR), // a stopping member's reset
       new Default("io.vertx.core.eventbus.impl.clustered.ClusteredEventBus", Level.ERROR),
       new Default("io.vertx.core.eventbus.impl.clustered.OutboundConnection", Level.ERROR)),
 
