@@ -29,6 +29,8 @@ final class BusMessageGuard extends ByteToMessageDecoder {
   /** Borough's largest frame plus 64 KiB for a message's address and headers. */
   static final int MAX_MESSAGE_BYTES = Frame.MAX_BYTES + (64 << 10);
 
+  private static final int TLS_HANDSHAKE = 0x1603; // the first two bytes of its record
+
   private final PeerCertificate certificate;
   private final MessageRefusals refusals;
   private final UnfinishedFrames.Connection unfinished;
@@ -68,7 +70,8 @@ final class BusMessageGuard extends ByteToMessageDecoder {
       int length = in.getInt(whole);
       int body = whole + 4;
       if (length <= 0 || length > MAX_MESSAGE_BYTES) {
-        refuse(context, in, "a message length of " + length + " bytes is not within 1 to " + MAX_MESSAGE_BYTES);
+        refuse(context, in, length >>> 16 == TLS_HANDSHAKE ? "the peer uses TLS, and this member has no certificates"
+            : "a message length of " + length + " bytes is not within 1 to " + MAX_MESSAGE_BYTES);
         return;
       }
       if (in.writerIndex() - body < length) {

@@ -99,6 +99,10 @@ final class ClusteredStart {
   }
 
   private Ports choosePorts(int portBefore, int busPortBefore) {
+    if (options.getPort() != 0 && options.getPort() == options.getBusPort()) {
+      throw ErrorCode.INVALID_OPTION.failure("busPort: " + options.getBusPort() + " is also port, and Hazelcast and"
+          + " the event bus need a port each");
+    }
     HostAddress host = HostAddress.of(options, names);
     NodeCertificates.requireFor(host.bound(), options.getSecurity());
     Instant expiry = NodeCertificates.check(options); // a client would otherwise wait for a cluster that refuses it

@@ -42,6 +42,18 @@ class BusMessageGuardTest {
   }
 
   @Test
+  void aHandshakeOfTlsIsNamedInTheLog() {
+    List<String> lines = new ArrayList<>();
+    MessageRefusals logged = new MessageRefusals(new AuditLog(lines::add, Ticker.SYSTEM));
+    EmbeddedChannel secure = new EmbeddedChannel(new BusMessageGuard(logged, frames, _ -> null));
+
+    secure.writeInbound(Unpooled.buffer().writeInt(0x16030301));
+    secure.finishAndReleaseAll();
+
+    assertThat(lines).singleElement().asString().contains("the peer uses TLS");
+  }
+
+  @Test
   void clientsThatDoNotFinishTheirMessagesHoldABoundedNumberOfBytes() {
     ByteBuf half = Unpooled.buffer().writeInt(BusMessageGuard.MAX_MESSAGE_BYTES).writeZero(16 << 20);
     List<EmbeddedChannel> clients = new ArrayList<>();

@@ -214,6 +214,8 @@ class ClusteredVertxTest {
         ErrorCode.INVALID_OPTION, "without certificates");
     assertRefused(ClusteredVertx.builder(new BoroughOptions().setAdvertisedPort(1)), ErrorCode.INVALID_OPTION,
         "advertisedPort");
+    assertRefused(ClusteredVertx.builder(new BoroughOptions().setPort(5701).setBusPort(5701)), ErrorCode.INVALID_OPTION,
+        "5701 is also port");
     assertRefused(ClusteredVertx.builder(new BoroughOptions()).with(new VertxOptions().setHAEnabled(true)),
         ErrorCode.INVALID_OPTION, "haEnabled");
     assertRefused(ClusteredVertx.builder(new BoroughOptions().setSecurity(
