@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.zip.CRC32;
 
-/** An application of the release with feature level 0. It stays as it is: see ReleasedProgram. */
+/** An application of the release with feature level 0. ReleasedProgram says what it must have. */
 public final class Program {
   private static final List<String> PARTITIONS = List.of("flushed", "logged", "both", "größe/€");
 
@@ -105,8 +105,8 @@ public final class Program {
     for (var part : List.of(new RaftOptions(), new StorageOptions())) { // the compiler infers a common supertype
       report.accept("options", part.getClass().getSimpleName());
     }
-    NodeInfo node = new NodeInfo("n1", "localhost", 1, 2, 3, 4, NodeState.UP, "z", 5);
-    RingInfo ring = new RingInfo("name", "id", 6, List.of(node), List.of());
+    NodeInfo node = new NodeInfo("n1", "localhost", 1, 2, 3, 4, NodeState.UP, "z", 5, 0);
+    RingInfo ring = new RingInfo("name", "id", 6, 2, 0, List.of(node), List.of());
     report.accept("ring", ring.clusterName() + " " + ring.epoch() + " " + ring.nodes().get(0).weight());
     report.accept("a handler's unit test", await(new Echo().answer(new FakeRequest(Payload.of("alone")))).body());
   }

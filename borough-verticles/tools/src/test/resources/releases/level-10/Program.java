@@ -80,7 +80,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 
-/** An application of the release with feature level 10. It stays as it is: see ReleasedProgram. */
+/** An application of the release with feature level 10. ReleasedProgram says what it must have. */
 public final class Program {
   private static final List<String> PARTITIONS = List.of("flushed", "logged", "both", "größe/€");
   private static final Duration CENTURY = Duration.ofDays(36_500);

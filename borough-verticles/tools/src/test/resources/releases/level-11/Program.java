@@ -100,7 +100,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** An application of the release with feature level 11. It stays as it is: see ReleasedProgram. */
+/** An application of the release with feature level 11. ReleasedProgram says what it must have. */
 public final class Program {
   private static final List<String> PARTITIONS = List.of("flushed", "logged", "both", "größe/€");
   private static final Duration CENTURY = Duration.ofDays(36_500);

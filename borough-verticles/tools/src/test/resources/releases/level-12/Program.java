@@ -113,7 +113,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** An application of the release with feature level 12. It stays as it is: see ReleasedProgram. */
+/** An application of the release with feature level 12. ReleasedProgram says what it must have. */
 public final class Program {
   private static final List<String> PARTITIONS = List.of("flushed", "logged", "both", "größe/€");
   private static final Duration CENTURY = Duration.ofDays(36_500);
@@ -1173,7 +1173,7 @@ public final class Program {
 
   public static final class TripActor extends WorkflowActor<String, String> implements Trip {
     static final Signal<Integer> GUESTS = Signal.of("guests", Integer.class);
-    static final WorkflowDeclaration<String, String> TRIP = WorkflowDeclaration.of(String.class, String.class,
+    static final WorkflowDeclaration<String, String> TRIP = WorkflowDeclaration.named(String.class, String.class,
         TripActor::run).signals(GUESTS).versions(1, 2).deadline(CENTURY).keepFor(CENTURY);
 
     public TripActor() {
@@ -1189,7 +1189,7 @@ public final class Program {
       notYet(plan.equals("faulty"));
       flow.sleep("rest", plan.equals("sleeping") ? SOON.multipliedBy(4) : Duration.ofMillis(1)).await();
       int guests = flow.signal(GUESTS, CENTURY).await().orElseThrow();
-      String receipt = flow.task("pay", Agency.class, agency -> agency.pay(plan)).await();
+      String receipt = flow.callTask("pay", Agency.class, agency -> agency.pay(plan)).await();
       flow.commit("paid");
       if (plan.startsWith("paused")) {
         flow.runBlockingTask("announce", Agency.class, Agency::announce).await();

@@ -117,7 +117,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** An application of the release 13.1. It stays as it is: see ReleasedProgram. */
+/** An application of the release 13.1. ReleasedProgram says what it must have. */
 public final class Program {
   private static final List<String> PARTITIONS = List.of("flushed", "logged", "both", "größe/€");
   private static final Duration CENTURY = Duration.ofDays(36_500);
@@ -206,11 +206,7 @@ public final class Program {
         borough.deployService("shop/*", Shop.class, ShopActor::new, new ActorOptions()),
         borough.deployService("trip/*", Trip.class, TripActor::new, new ActorOptions()),
         borough.deployService("tour/*", Tour.class, () -> new TourActor(TourActor.TOUR), new ActorOptions()),
-        borough.deployService("tour/placed*", Tour.class, () -> new TourActor(TourActor.TOUR.taskIdsByArguments(false)),
-            new ActorOptions()),
         borough.deployService("gala/*", Gala.class, () -> new GalaActor(GalaActor.NAMED), new ActorOptions()),
-        borough.deployService("gala/former*", Gala.class,
-            () -> new GalaActor(first ? GalaActor.FORMER : GalaActor.NAMED), new ActorOptions()),
         borough.deployService("wallet/*", Wallet.class, first ? FirstWallet::new : SecondWallet::new,
             new ActorOptions().setVersion(first ? 1 : 2)),
         borough.deployService("account/*", Account.class, AccountActor::new, new ActorOptions()))));
@@ -1405,7 +1401,7 @@ public final class Program {
 
   public static final class TripActor extends WorkflowActor<String, String> implements Trip {
     static final Signal<Integer> GUESTS = Signal.of("guests", Integer.class);
-    static final WorkflowDeclaration<String, String> TRIP = WorkflowDeclaration.of(String.class, String.class,
+    static final WorkflowDeclaration<String, String> TRIP = WorkflowDeclaration.named(String.class, String.class,
         TripActor::run).signals(GUESTS).versions(1, 2).deadline(CENTURY).keepFor(CENTURY);
 
     public TripActor() {
@@ -1421,7 +1417,7 @@ public final class Program {
       notYet(plan.equals("faulty"));
       flow.sleep("rest", plan.equals("sleeping") ? SOON.multipliedBy(4) : Duration.ofMillis(1)).await();
       int guests = flow.signal(GUESTS, CENTURY).await().orElseThrow();
-      String receipt = flow.task("pay", Agency.class, agency -> agency.pay(plan)).await();
+      String receipt = flow.callTask("pay", Agency.class, agency -> agency.pay(plan)).await();
       flow.commit("paid");
       if (plan.startsWith("paused")) {
         flow.runBlockingTask("announce", Agency.class, Agency::announce).await();
@@ -1463,11 +1459,11 @@ public final class Program {
     Future<Void> present(Card card);
   }
 
-  /** Blocks on changed arguments, so a build that computes another digest for a stored step cannot end its run. */
+  /** Its stored runs have begun without names, and must end with the task ids that the release would give them. */
   public static final class TourActor extends WorkflowActor<Plan, String> implements Tour {
     static final Signal<Card> CARD = Signal.of("card", Card.class);
-    static final WorkflowDeclaration<Plan, String> TOUR = WorkflowDeclaration.of(Plan.class, String.class,
-        TourActor::run).signals(CARD).keepFor(CENTURY).blockOnChangedArguments();
+    static final WorkflowDeclaration<Plan, String> TOUR = WorkflowDeclaration.named(Plan.class, String.class,
+        TourActor::run).signals(CARD).keepFor(CENTURY);
 
     public TourActor(WorkflowDeclaration<Plan, String> declaration) {
       super(declaration);
@@ -1487,7 +1483,7 @@ public final class Program {
         case "census" -> flow.runBlockingTask("count", Census.class, Census::count).await() + holder(flow);
         case "mail", "full" -> {
           boolean full = plan.kind().equals("full");
-          yield flow.task("mail", Mailer.class, mailer -> mailer.send(full)).await() + " to " + holder(flow);
+          yield flow.callTask("mail", Mailer.class, mailer -> mailer.send(full)).await() + " to " + holder(flow);
         }
         default -> book(flow, "book", plan.kind());
       };
@@ -1504,7 +1500,7 @@ public final class Program {
         results.add(guest + " has " + book(flow, "seat", guest));
       }
       Card card = flow.signal(CARD).await();
-      results.add(flow.task("charge", Agency.class, agency -> agency.charge(card, Map.of())).await());
+      results.add(flow.callTask("charge", Agency.class, agency -> agency.charge(card, Map.of())).await());
       results.add(book(flow, "greet", card.holder()));
       results.add(book(flow, "drink", "tea"));
       results.add(book(flow, "drink", "milk"));
@@ -1515,7 +1511,7 @@ public final class Program {
     private static String undo(Flow flow) {
       int fee = writing ? 500 : 600;
       Map<String, List<Deposit>> deposits = Map.of("größe", List.of(DEPOSIT), "none", List.of());
-      flow.task("charge", Agency.class, agency -> agency.charge(new Card("1", null), deposits)).await();
+      flow.callTask("charge", Agency.class, agency -> agency.charge(new Card("1", null), deposits)).await();
       flow.call("map", Shop.class, "shop/for-tour", ServiceCall.plain(shop -> shop.take("map")))
           .undo(shop -> shop.note("refunded " + fee)).await();
       flow.call("hat", Shop.class, "shop/for-tour", ServiceCall.plain(shop -> shop.take("hat")))
@@ -1595,8 +1591,6 @@ public final class Program {
     static final Signal<Boolean> GO = Signal.of("go", Boolean.class);
     static final WorkflowDeclaration<String, String> NAMED =
         WorkflowDeclaration.named(String.class, String.class, GalaActor::run).signals(CARDS, GO).keepFor(CENTURY);
-    static final WorkflowDeclaration<String, String> FORMER =
-        WorkflowDeclaration.of(String.class, String.class, GalaActor::run).signals(CARDS, GO).keepFor(CENTURY);
 
     public GalaActor(WorkflowDeclaration<String, String> declaration) {
       super(declaration);

@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -482,7 +483,6 @@ class ArchitectureTest {
         .should().dependOnClassesThat().resideInAPackage("io.borough.web").check(classes);
   }
 
-  /** The records of releases and {@code ApiGrowthTest} would not see the types of a further package. */
   @Test
   void theApiHasNoOtherPackages() {
     classes().that()
@@ -491,6 +491,31 @@ class ArchitectureTest {
         .should().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
             "io.borough.info", "io.borough.web", "io.borough.junit5", "io.borough.cluster", "io.borough.workflows")
         .check(classes);
+  }
+
+  @Test
+  void noSignatureOfTheApiNamesAClassOfTheImplementation() {
+    Predicate<JavaClass> isInternal = type -> type.getName().matches("io\\.borough\\.(.*\\b)?(impl|verticles)\\..*");
+    assertThat(classes.stream().filter(type -> !isInternal.test(type) && isVisible(type))
+        .flatMap(type -> type.getMembers().stream()).filter(ArchitectureTest::isVisible)
+        .filter(member -> member.getAllInvolvedRawTypes().stream().anyMatch(isInternal))).isEmpty();
+  }
+
+  private static boolean isVisible(HasModifiers item) {
+    return item.getModifiers().contains(JavaModifier.PUBLIC) || item.getModifiers().contains(JavaModifier.PROTECTED);
+  }
+
+  @Test
+  void everyTypeOfTheRootPackageIsInOneGroupOfItsJavadoc() throws IOException {
+    Path root = Path.of("..", "borough-vertx", "src", "main", "java", "io", "borough");
+    String javadoc = Files.readString(root.resolve("package-info.java"));
+    List<String> grouped = Pattern.compile("(?s)<dd>.*?</dd>").matcher(javadoc).results()
+        .flatMap(group -> Pattern.compile("\\{@link (\\w+)}").matcher(group.group()).results())
+        .map(link -> link.group(1)).toList();
+    assertThat(classes.getPackage("io.borough").getClasses().stream()
+        .filter(type -> type.isTopLevelClass() && isVisible(type)).map(JavaClass::getSimpleName)
+        .filter(name -> !Set.of("ActorCalls", "BoroughProvider").contains(name)))
+        .containsExactlyInAnyOrderElementsOf(grouped);
   }
 
   /** Each of these classes uses package-private members of a public type, which must not become public. */

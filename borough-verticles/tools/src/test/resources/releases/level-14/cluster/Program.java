@@ -42,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
-/** An application of borough-cluster in the release 14.0. It stays as it is: see ReleasedProgram. */
+/** An application of borough-cluster in the release 14.0. ReleasedProgram says what it must have. */
 public final class Program {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final long CENTURY_MS = Duration.ofDays(36_500).toMillis();

@@ -33,7 +33,7 @@ class ReleasedSharedDataTest {
   @MethodSource("earlierReleases")
   void everyKeyFindsItsEntryAndCountersAndTokensGoOn(Release release, @TempDir Path folder) throws Exception {
     Release cluster = release.cluster();
-    try (ReleasedProgram program = new ReleasedProgram(cluster.file("program.jar"))) {
+    try (ReleasedProgram program = new ReleasedProgram(cluster)) {
       program.start(cluster.unpack(folder));
       cluster.facts("data.txt").assertAmong(program.read("read"));
     }

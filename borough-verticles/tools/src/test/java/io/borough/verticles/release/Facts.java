@@ -1,5 +1,6 @@
 package io.borough.verticles.release;
 
+import io.borough.error.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,15 @@ final class Facts {
     return facts;
   }
 
+  /** Returns the number and the exception of each error code of the Borough on the class path. */
+  static Facts ofErrorCodes() {
+    Facts facts = new Facts();
+    for (ErrorCode code : ErrorCode.values()) {
+      facts.add(code.name(), code.number() + " " + code.failure("failed").getClass().getSimpleName());
+    }
+    return facts;
+  }
+
   void write(Path file) throws IOException {
     StringBuilder text = new StringBuilder();
     bySubject.forEach((subject, facts) -> {
@@ -51,13 +61,6 @@ final class Facts {
 
   Set<String> of(String subject) {
     return bySubject.getOrDefault(subject, Set.of());
-  }
-
-  /** Returns the facts with a prefix that the others have for these subjects, and these facts lack. */
-  List<String> addedIn(Facts others, String prefix) {
-    return subjects().stream().flatMap(subject -> others.of(subject).stream()
-        .filter(fact -> fact.startsWith(prefix) && !of(subject).contains(fact))
-        .map(fact -> subject + ": " + fact)).toList();
   }
 
   /** Returns each of these facts that the others lack, with its subject. */

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Records the release whose jars are on the class path. The argument is the release's folder, which has three files:
  * {@code Program.java} ({@link ReleasedProgram}), {@code requests.txt} and {@code commands.txt} ({@link GatewayFacts}).
  *
- * <p>It adds the compiled program, the data folders that the program leaves when its process is halted, and the facts
+ * <p>It adds the data folders that the program leaves when its process is halted, and the facts
  * that the tests compare. A reply is stored for minutes only, so a second data folder is written under the command
  * {@code faketime}, with a clock that is centuries ahead. The clock of a log never goes back, so that folder's reply is
  * as young as at the halt whenever a test opens it.
@@ -66,15 +66,8 @@ public final class RecordRelease {
   }
 
   private static void record(Release release, Path work) throws Exception {
-    ApiFacts.signatures(false).write(release.file("api.txt"));
-    if (ApiFacts.hasCompanions()) {
-      ApiFacts.companionSignatures(false).write(release.file(ApiFacts.COMPANION_FILE));
-    }
-    ApiFacts.errorCodes().write(release.file("errors.txt"));
-    OptionFacts.accepted().write(release.file("options.txt"));
-    FlagFacts.offered(COMMANDS).write(release.file("flags.txt"));
-    Zips.pack(ReleasedProgram.compile(release, work.resolve("classes")), release.file("program.jar"));
-    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+    Facts.ofErrorCodes().write(release.file("errors.txt"));
+    try (ReleasedProgram program = new ReleasedProgram(release)) {
       program.values().write(release.file("values.txt"));
       Path writing = work.resolve("writing-data");
       writeFolder(release, writing, "data.zip", List.of(), "writeFirst", "writeLast");
@@ -102,7 +95,7 @@ public final class RecordRelease {
   }
 
   private static void recordTables(Release release, Path work) throws Exception {
-    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+    try (ReleasedProgram program = new ReleasedProgram(release)) {
       program.start(release.unpack(work));
       program.read("read");
       program.gateway().tables(COMMANDS, release.script("table-commands.txt")).write(release.file("tables.txt"));
@@ -110,17 +103,15 @@ public final class RecordRelease {
   }
 
   private static void recordCluster(Release cluster, Path work) throws Exception {
-    Zips.pack(ReleasedProgram.compile(cluster, work.resolve("classes")), cluster.file("program.jar"));
     writeFolder(cluster, work.resolve("writing"), "data.zip", List.of(), "writeFirst", "writeLast");
-    try (ReleasedProgram program = new ReleasedProgram(cluster.file("program.jar"))) {
+    try (ReleasedProgram program = new ReleasedProgram(cluster)) {
       program.start(cluster.unpack(work));
       program.read("read").write(cluster.file("data.txt"));
     }
   }
 
   private static void recordResults(Release small, Path work) throws Exception {
-    Zips.pack(ReleasedProgram.compile(small, work.resolve("classes")), small.file("program.jar"));
-    try (ReleasedProgram program = new ReleasedProgram(small.file("program.jar"))) {
+    try (ReleasedProgram program = new ReleasedProgram(small)) {
       program.run(work.resolve("run")).write(small.file("results.txt"));
     }
   }
@@ -129,7 +120,8 @@ public final class RecordRelease {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(launcher);
     command.addAll(CommandRunner.java());
-    command.addAll(List.of("-Djava.io.tmpdir=" + work, Writer.class.getName(), release.file("program.jar").toString()));
+    command.addAll(
+        List.of("-Djava.io.tmpdir=" + work, Writer.class.getName(), ReleasedProgram.compile(release).toString()));
     command.addAll(List.of(methods));
     Process writer = new ProcessBuilder(command).directory(Files.createDirectories(work).toFile()).inheritIO().start();
     if (!writer.waitFor(WRITE_MINUTES, TimeUnit.MINUTES) || writer.exitValue() != 0) {
@@ -161,7 +153,7 @@ public final class RecordRelease {
 
     private Writer() {}
 
-    /** Starts the node of a program's jar once for each method that follows, and halts right after the last method. */
+    /** Starts the node of a compiled program once for each method that follows, and halts right after the last method. */
     public static void main(String[] arguments) {
       try {
         ReleasedProgram program = new ReleasedProgram(Path.of(arguments[0]));

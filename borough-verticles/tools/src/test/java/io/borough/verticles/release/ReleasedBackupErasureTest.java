@@ -28,7 +28,7 @@ class ReleasedBackupErasureTest {
   @Test
   void theRestoredClusterHasNeitherPartition() throws Exception {
     Release release = Release.all().stream().filter(each -> each.toString().equals("level-11")).findAny().orElseThrow();
-    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+    try (ReleasedProgram program = new ReleasedProgram(release)) {
       program.start(release.unpack(folder));
       run(program.gateway().environment(), "erase", "desk/flushed");
       program.stop();

@@ -23,7 +23,7 @@ class ReleasedMarksTest {
   void theMarksOfAReleaseAreSwept(@TempDir Path folder) throws Exception {
     Release release = Release.all().stream().filter(each -> each.file("data.zip").getParent().endsWith("level-12"))
         .findFirst().orElseThrow();
-    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+    try (ReleasedProgram program = new ReleasedProgram(release)) {
       program.start(release.unpack(folder));
       release.facts("data.txt").assertAmong(program.read("read"));
       Awaitility.await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertThat(marksOf(program)).isEmpty());

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The binary of each release's program runs a node of this build, on a data folder that the release left when it was
- * killed. A failure is corrected in the product, never in a record.
+ * Each release's program runs a node of this build, on a data folder that the release left when it was killed. A
+ * failure is corrected in the product, or in the program if the API has changed, and never in what the release read.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ReleasedNodeContract {
@@ -45,15 +45,22 @@ abstract class ReleasedNodeContract {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void theFolderOpensIntactAndRoutesCommandsAndMetricsAnswerAsInTheRelease(Release release) throws Exception {
-    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+  void theFolderOpensIntactAndTheRecordedCallsAnswerAsInTheRelease(Release release) throws Exception {
+    try (ReleasedProgram program = new ReleasedProgram(release)) {
       program.start(release.unpack(folder));
       Map<String, Facts> seen = new LinkedHashMap<>();
+      seen.put("values.txt", program.values());
       seen.put("data.txt", program.read("read"));
       GatewayFacts gateway = program.gateway();
-      seen.put("responses.txt", gateway.responses(release.script("requests.txt")));
-      seen.put("outputs.txt", gateway.outputs(CommandRunner.IN_PROCESS, release.script("commands.txt")));
-      seen.put("metrics.txt", gateway.metrics());
+      if (release.has("requests.txt")) {
+        seen.put("responses.txt", gateway.responses(release.script("requests.txt")));
+      }
+      if (release.has("commands.txt")) {
+        seen.put("outputs.txt", gateway.outputs(CommandRunner.IN_PROCESS, release.script("commands.txt")));
+      }
+      if (release.has("metrics.txt")) {
+        seen.put("metrics.txt", gateway.metrics());
+      }
       if (release.facts("data.txt").subjects().contains("blob flushed")) { // the first release has no blobs
         assertRangeOfStoredBlob(gateway);
       }
@@ -77,7 +84,7 @@ abstract class ReleasedNodeContract {
   @ParameterizedTest
   @MethodSource("releasesWithReplies")
   void aStoredReplyIsReplayed(Release release) throws Exception {
-    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+    try (ReleasedProgram program = new ReleasedProgram(release)) {
       program.start(Zips.unpack(release.file("reply.zip"), folder.resolve("data")));
       release.facts("reply.txt").assertAmong(program.read("readReply"));
     }
@@ -86,7 +93,7 @@ abstract class ReleasedNodeContract {
   @ParameterizedTest
   @MethodSource("releasesWithBackups")
   void aBackupIsRestoredAndItsMessagesTasksAndTimersResume(Release release) throws Exception {
-    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+    try (ReleasedProgram program = new ReleasedProgram(release)) {
       program.start(release.restore(CommandRunner.IN_PROCESS, folder));
       release.facts("restored.txt").assertAmong(program.read("readRestored"));
     }
@@ -108,7 +115,7 @@ abstract class ReleasedNodeContract {
   @MethodSource("releasesWithBackups")
   void aDroppedPartitionIsRewoundToTheReleasesBackup(Release release) throws Exception {
     Path files = Zips.unpack(release.file("files.zip"), folder.resolve("rewound"));
-    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+    try (ReleasedProgram program = new ReleasedProgram(release)) {
       program.start(release.unpack(folder));
       Map<String, String> environment = program.gateway().environment();
       CommandRunner.IN_PROCESS.run(environment, List.of("drop", "counter/exported"));

@@ -7,6 +7,7 @@ import io.borough.info.NodeInfo;
 import io.borough.verticles.kit.PatientCalls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -17,13 +18,16 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * The application that was written against a release, linked to the Borough on the class path.
+ * The application that has written and read the records of a release, compiled against the Borough on the class path.
+ * Its source follows changes of the API, and what it reports never changes.
  *
  * <p>It is the class {@code Program} of the release's folder, with these public static methods:
  *
@@ -46,28 +50,42 @@ import javax.tools.ToolProvider;
  */
 final class ReleasedProgram implements AutoCloseable {
   private static final long WAIT_SECONDS = 60;
+  private static final Map<Release, Path> COMPILED = new ConcurrentHashMap<>();
 
   private final URLClassLoader loader;
   private final Class<?> program;
   private Borough node; // null unless it runs
   private AbstractNode started; // the last node, without the longer deadlines
 
-  /** Loads the program from a jar or a folder of classes. */
+  /** Loads the program of a release, which the first call compiles. */
+  ReleasedProgram(Release release) throws IOException, ClassNotFoundException {
+    this(COMPILED.computeIfAbsent(release, ReleasedProgram::compile));
+  }
+
+  /** Loads a compiled program. */
   ReleasedProgram(Path classes) throws IOException, ClassNotFoundException {
     loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, ReleasedProgram.class.getClassLoader());
     program = loader.loadClass("Program");
   }
 
-  /** Compiles the program of a release against the class path, into a folder, and returns the folder. */
-  static Path compile(Release release, Path classes) throws IOException {
-    ByteArrayOutputStream messages = new ByteArrayOutputStream();
-    int status = ToolProvider.getSystemJavaCompiler().run(null, messages, messages, "--release", "17", "-proc:none",
-        "-encoding", "UTF-8", "-cp", System.getProperty("java.class.path"),
-        "-d", Files.createDirectories(classes).toString(), release.file("Program.java").toString());
-    if (status != 0) {
-      throw new AssertionError(messages.toString(StandardCharsets.UTF_8));
+  /** Compiles the program of a release, and returns the folder of its classes, which ends with this JVM. */
+  static Path compile(Release release) {
+    try {
+      Path classes = Files.createTempDirectory("released-program-");
+      ByteArrayOutputStream messages = new ByteArrayOutputStream();
+      int status = ToolProvider.getSystemJavaCompiler().run(null, messages, messages, "-proc:none", "-encoding",
+          "UTF-8", "-cp", System.getProperty("java.class.path"), "-d", classes.toString(),
+          release.file("Program.java").toString());
+      try (Stream<Path> files = Files.walk(classes)) {
+        files.forEach(file -> file.toFile().deleteOnExit()); // in the reverse order
+      }
+      if (status != 0) {
+        throw new AssertionError(messages.toString(StandardCharsets.UTF_8));
+      }
+      return classes;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    return classes;
   }
 
   boolean storesReplies() {

@@ -27,7 +27,7 @@ class ReleasedTablesTest {
   @ParameterizedTest
   @MethodSource("releasesWithTables")
   void theCommandsPrintTheTablesAndLinesOfTheRelease(Release release) throws Exception {
-    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+    try (ReleasedProgram program = new ReleasedProgram(release)) {
       program.start(release.unpack(folder));
       program.read("read");
       release.facts("tables.txt")

@@ -1,11 +1,9 @@
 /**
- * Holds this build to what the releases offered and stored.
+ * Holds this build to what all releases have stored, and to the answers of the newest one.
  *
  * <p>Each release has a folder in {@code src/test/resources/releases} ({@code Release}), which {@code RecordRelease}
  * fills by running the release's own jars. The tests make the same observations of this build, and fail when a recorded
  * fact is missing. Start reading at {@code RecordRelease}; docs/internals/releasing.md has its command.
- *
- * <p>{@code RecordRelease} runs on the jars of every release, so it uses only the public API that the oldest one has.
  *
  * <p>Threads: the test's.
  */
