@@ -1,6 +1,5 @@
 package io.borough;
 
-import io.borough.impl.spi.Unimplemented;
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupSpan;
 import io.borough.info.BackupStatus;
@@ -52,9 +51,7 @@ public interface Admin {
    *     with {@code UNSUPPORTED} below feature level 11, and with {@code BACKUP_FAILED}, also when the upload or a full
    *     backup that must precede it is still running after a minute
    */
-  default Future<Instant> backupLog() {
-    return Unimplemented.future(this, "backupLog");
-  }
+  Future<Instant> backupLog();
 
   /**
    * Returns the progress of the running backup, and how the last one has ended. Does not ask the target.
@@ -78,9 +75,7 @@ public interface Admin {
    * @return the spans, the oldest first, with a gap between any two; none unless the log is backed up. Fails with
    *     {@code BACKUP_FAILED} when the target cannot be read
    */
-  default Future<List<BackupSpan>> backupSpans() {
-    return Unimplemented.future(this, "backupSpans");
-  }
+  Future<List<BackupSpan>> backupSpans();
 
   /**
    * Lets the timers, messages, tasks and singletons of a restored cluster run. Does nothing in a cluster that does not
@@ -100,9 +95,7 @@ public interface Admin {
    * @return the counts. Fails with {@code INVALID_ARGUMENT} for a malformed pattern, with {@code UNSUPPORTED} while a
    *     leader does not read feature level 11, and as a read does when a shard has no leader for a minute
    */
-  default Future<PendingWork> pending(String pattern) {
-    return Unimplemented.future(this, "pending");
-  }
+  Future<PendingWork> pending(String pattern);
 
   /**
    * Migrates every partition of a pattern with the default options: see {@link #migrate(String, SweepOptions,
@@ -129,9 +122,7 @@ public interface Admin {
    *     no live node has actors for it, with {@code UNSUPPORTED} below feature level 11 unless it only counts, and as a
    *     read does when a shard's partitions cannot be listed
    */
-  default Future<MigrationReport> migrate(String pattern, SweepOptions options, Predicate<MigrationReport> progress) {
-    return Unimplemented.future(this, "migrate");
-  }
+  Future<MigrationReport> migrate(String pattern, SweepOptions options, Predicate<MigrationReport> progress);
 
   /**
    * Erases a partition, and waits until no replica's file, stored reply, feed or view has its data. No restore or
@@ -146,9 +137,7 @@ public interface Admin {
    * @return the complete erasure, with the backups that still hold bytes. Fails as {@link #startErasure} does, as a
    *     read does when the shard has no leader for a minute, and with {@code STOPPED}
    */
-  default Future<ErasureInfo> erase(String partition) {
-    return Unimplemented.future(this, "erase");
-  }
+  Future<ErasureInfo> erase(String partition);
 
   /**
    * Begins an erasure as {@link #erase} does, without waiting for its completion.
@@ -157,18 +146,14 @@ public interface Admin {
    * @return the erasure's revision. Fails as a write does, with {@code NAME_INVALID}, with {@code UNSUPPORTED} below
    *     feature level 11, and with {@code OVERLOADED} while the shard has 1,000 erasures that are not complete
    */
-  default Future<Long> startErasure(String partition) {
-    return Unimplemented.future(this, "startErasure");
-  }
+  Future<Long> startErasure(String partition);
 
   /**
    * Lists the erasures that are not complete, and the last 100 complete ones of each shard.
    *
    * @return the erasures, the oldest first. Fails as a read does, and with {@code UNSUPPORTED} below feature level 11
    */
-  default Future<List<ErasureInfo>> erasures() {
-    return Unimplemented.future(this, "erasures");
-  }
+  Future<List<ErasureInfo>> erasures();
 
   /**
    * Lists the erasures of one partition, as {@link #erasures()} does. A shard remembers its last 10,000 complete ones.
@@ -176,9 +161,7 @@ public interface Admin {
    * @param partition the name
    * @return the erasures, the oldest first
    */
-  default Future<List<ErasureInfo>> erasures(String partition) {
-    return Unimplemented.future(this, "erasures");
-  }
+  Future<List<ErasureInfo>> erasures(String partition);
 
   /**
    * Splits a shard while it serves. The lower half of its arc stays, and the upper half becomes a new shard on the same
@@ -191,9 +174,7 @@ public interface Admin {
    *     a replica is down, or when the split was abandoned. After an {@link io.borough.error.UnknownOutcomeException}
    *     the split may go on, and {@link Borough#ring} shows its end
    */
-  default Future<Integer> split(int shard) {
-    return Unimplemented.future(this, "split");
-  }
+  Future<Integer> split(int shard);
 
   /**
    * Lists the {@linkplain Borough#schedule schedules of the cluster} and {@linkplain Turn#setCron those of actors}, in
@@ -206,9 +187,7 @@ public interface Admin {
    * @return the schedules. Fails with {@code INVALID_ARGUMENT}, with {@code UNSUPPORTED} below feature level 11, and as
    *     a read does
    */
-  default Future<List<ScheduleInfo>> schedules(String prefix, String after, int limit) {
-    return Unimplemented.future(this, "schedules");
-  }
+  Future<List<ScheduleInfo>> schedules(String prefix, String after, int limit);
 
   /**
    * Removes a {@linkplain Borough#schedule schedule of the cluster} that the code no longer has, and its open run.
@@ -217,9 +196,7 @@ public interface Admin {
    * @return completes when it is removed. Fails with {@code INVALID_ARGUMENT} while a running node has the schedule,
    *     with {@code NOT_FOUND}, and as a write does
    */
-  default Future<Void> removeSchedule(String name) {
-    return Unimplemented.future(this, "removeSchedule");
-  }
+  Future<Void> removeSchedule(String name);
 
   /**
    * Lists each name of tasks that has a function, a task or an operator's setting. The counts are the sums over the
@@ -227,9 +204,7 @@ public interface Admin {
    *
    * @return the names in their order. Fails with {@code UNSUPPORTED} below feature level 12, and as a read does
    */
-  default Future<List<TaskLimits>> taskLimits() {
-    return Unimplemented.future(this, "taskLimits");
-  }
+  Future<List<TaskLimits>> taskLimits();
 
   /**
    * Begins no further attempt of a name until {@link #resumeTasks} or {@link #resetTaskLimits}. Running attempts end,
@@ -243,9 +218,7 @@ public interface Admin {
    *     that is not listed, with {@code INVALID_ARGUMENT} for a malformed one, with {@code UNSUPPORTED} below feature
    *     level 12, and as a write does; the call may then be repeated
    */
-  default Future<List<String>> pauseTasks(String name) {
-    return Unimplemented.future(this, "pauseTasks");
-  }
+  Future<List<String>> pauseTasks(String name);
 
   /**
    * Ends the pause of a name, and keeps its limits. Does nothing to a name that is not paused.
@@ -253,9 +226,7 @@ public interface Admin {
    * @param name as {@link #taskLimits} lists it
    * @return completes and fails as {@link #pauseTasks} does
    */
-  default Future<List<String>> resumeTasks(String name) {
-    return Unimplemented.future(this, "resumeTasks");
-  }
+  Future<List<String>> resumeTasks(String name);
 
   /**
    * Sets how many attempts of a name the whole cluster begins in a period, in place of the rate in the code.
@@ -265,9 +236,7 @@ public interface Admin {
    * @param per a millisecond to a day
    * @return completes and fails as {@link #pauseTasks} does; fails with {@code INVALID_ARGUMENT} out of these ranges
    */
-  default Future<List<String>> limitTaskRate(String name, int attempts, Duration per) {
-    return Unimplemented.future(this, "limitTaskRate");
-  }
+  Future<List<String>> limitTaskRate(String name, int attempts, Duration per);
 
   /**
    * Sets how many attempts of a name run at once in the whole cluster, in place of that limit in the code. Each node's
@@ -277,9 +246,7 @@ public interface Admin {
    * @param attempts at least 1
    * @return completes and fails as {@link #pauseTasks} does; fails with {@code INVALID_ARGUMENT} below 1
    */
-  default Future<List<String>> limitRunningTasks(String name, int attempts) {
-    return Unimplemented.future(this, "limitRunningTasks");
-  }
+  Future<List<String>> limitRunningTasks(String name, int attempts);
 
   /**
    * Removes the pause and the limits that operators have set for a name, so that the limits in the code apply.
@@ -287,7 +254,5 @@ public interface Admin {
    * @param name as {@link #taskLimits} lists it; the code need not have it any more
    * @return completes and fails as {@link #pauseTasks} does
    */
-  default Future<List<String>> resetTaskLimits(String name) {
-    return Unimplemented.future(this, "resetTaskLimits");
-  }
+  Future<List<String>> resetTaskLimits(String name);
 }

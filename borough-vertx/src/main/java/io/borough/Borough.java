@@ -8,7 +8,6 @@ import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.service.ServiceProxies;
 import io.borough.impl.service.ServiceSupplier;
 import io.borough.impl.spi.BlockingFunction;
-import io.borough.impl.spi.Unimplemented;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
 import io.borough.info.ViewInfo;
@@ -270,9 +269,7 @@ public interface Borough {
    * @param prefix the beginning of the names; empty for all but Borough's own {@code .schema/}
    * @return a stream that begins when its handler is set
    */
-  default ReadStream<String> partitions(String prefix) {
-    throw Unimplemented.failure(this, "partitions");
-  }
+  ReadStream<String> partitions(String prefix);
 
   /**
    * Follows the changes of all partitions whose names have a prefix, including those that are first written later.
@@ -285,9 +282,7 @@ public interface Borough {
    * @param options where to begin and what to deliver; copied
    * @return a feed that has begun, to be closed
    */
-  default ChangeStream changes(String prefix, ChangeOptions options) {
-    throw Unimplemented.failure(this, "changes");
-  }
+  ChangeStream changes(String prefix, ChangeOptions options);
 
   /**
    * Follows one value or table in all partitions whose names have a prefix. For a single partition use {@link
@@ -301,9 +296,7 @@ public interface Borough {
    * @param <V> the values' type
    * @return a feed that has begun, to be closed
    */
-  default <K, V> TypedChangeStream<K, V> changes(String prefix, StateDeclaration<K, V> state, ChangeOptions options) {
-    throw Unimplemented.failure(this, "changes");
-  }
+  <K, V> TypedChangeStream<K, V> changes(String prefix, StateDeclaration<K, V> state, ChangeOptions options);
 
   /**
    * Returns the outboxes that hold a message or a dead letter, also those of dropped partitions, in the order of their
@@ -315,9 +308,7 @@ public interface Borough {
    * @param limit how many at most, 1 to 1,000
    * @return the next outboxes, fewer than the limit only when there are no more
    */
-  default Future<List<OutboxSummary>> outboxes(String prefix, String after, int limit) {
-    return Unimplemented.future(this, "outboxes");
-  }
+  Future<List<OutboxSummary>> outboxes(String prefix, String after, int limit);
 
   /**
    * Returns those of the {@link #outboxes} that {@link OutboxSummary#needsAttention() need attention}. Outboxes that
@@ -328,9 +319,7 @@ public interface Borough {
    * @param limit how many at most, 1 to 1,000
    * @return the next outboxes, fewer than the limit only when there are no more
    */
-  default Future<List<OutboxSummary>> outboxesNeedingAttention(String prefix, String after, int limit) {
-    return Unimplemented.future(this, "outboxesNeedingAttention");
-  }
+  Future<List<OutboxSummary>> outboxesNeedingAttention(String prefix, String after, int limit);
 
   /**
    * Sends a request to the handler on the node that leads a partition's shard, with the default {@link RequestOptions}.
@@ -413,10 +402,7 @@ public interface Borough {
    * @return the deployment id, when every instance takes requests. Fails with {@code INVALID_ARGUMENT} when the pattern
    *     is malformed, or has handlers or actors on this node already
    */
-  default Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler,
-      DeploymentOptions options) {
-    return Unimplemented.future(this, "deploy with a pattern");
-  }
+  Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler, DeploymentOptions options);
 
   /**
    * Lets a function answer the requests to partitions, one after the other for each partition: a {@link PartitionActor}
@@ -439,9 +425,7 @@ public interface Borough {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the pattern is malformed or taken, {@code
    *     UNSUPPORTED} on a CLIENT
    */
-  default Borough turns(String partitions, Function<Turn, Future<Payload>> turn) {
-    throw Unimplemented.failure(this, "turns");
-  }
+  Borough turns(String partitions, Function<Turn, Future<Payload>> turn);
 
   /**
    * Lets functions answer the requests to partitions, as {@link #turns(String, Function)} does, with a second one for
@@ -453,10 +437,7 @@ public interface Borough {
    * @return this
    * @throws io.borough.error.RejectedException as {@link #turns(String, Function)} does
    */
-  default Borough turns(String partitions, Function<Turn, Future<Payload>> turn,
-      Function<ReadTurn, Future<Payload>> read) {
-    throw Unimplemented.failure(this, "turns");
-  }
+  Borough turns(String partitions, Function<Turn, Future<Payload>> turn, Function<ReadTurn, Future<Payload>> read);
 
   /**
    * Registers the function of the durable tasks of a name, which turns start by {@link Turn#startTask}. To be called on
@@ -481,9 +462,7 @@ public interface Borough {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when an argument is null or the name is
    *     malformed or taken, {@code UNSUPPORTED} on a CLIENT
    */
-  default Borough task(String name, TaskOptions options, Function<Task, Future<Payload>> function) {
-    throw Unimplemented.failure(this, "task");
-  }
+  Borough task(String name, TaskOptions options, Function<Task, Future<Payload>> function);
 
   /**
    * Registers each method of an interface as a durable {@link #task task}, which turns start by {@link
@@ -525,10 +504,8 @@ public interface Borough {
    * @param <T> the interface
    * @return this
    */
-  default <T> Borough tasks(Class<T> tasks, Function<Task, ? extends T> implementation, TaskOptions options,
-      Map<String, TaskOptions> byMethod) {
-    throw Unimplemented.failure(this, "tasks");
-  }
+  <T> Borough tasks(Class<T> tasks, Function<Task, ? extends T> implementation, TaskOptions options,
+      Map<String, TaskOptions> byMethod);
 
   /**
    * Runs a function once for the whole cluster at each of some times. To be called on every data node, before or after
@@ -551,9 +528,7 @@ public interface Borough {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when an argument is null or the name is
    *     malformed or that of another schedule or task, {@code UNSUPPORTED} on a CLIENT
    */
-  default Borough schedule(String name, Cron cron, TaskOptions options, Function<Task, ? extends Future<?>> function) {
-    throw Unimplemented.failure(this, "schedule");
-  }
+  Borough schedule(String name, Cron cron, TaskOptions options, Function<Task, ? extends Future<?>> function);
 
   /**
    * Runs a function as {@link #schedule(String, Cron, TaskOptions, Function)} does, with the default options.
@@ -594,10 +569,7 @@ public interface Borough {
    * @return the deployment id, when the node takes requests for the partitions. Fails as {@link #turns} does, and
    *     with {@code INCOMPATIBLE_SCHEMA} for an unsafe change. That check creates one actor that is never activated
    */
-  default Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
-      DeploymentOptions options) {
-    return Unimplemented.future(this, "deployActor");
-  }
+  Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor, DeploymentOptions options);
 
   /**
    * Deploys the actors of a typed service, as {@link #deployActor} deploys actors.
@@ -766,10 +738,7 @@ public interface Borough {
    *     method is {@link Shared} or {@link Internal} or returns a stream, and for options with a request id or of a
    *     read; {@code NAME_INVALID}; {@code NOT_STARTED} or {@code STOPPED} unless this node runs
    */
-  default <S, T> WriteStream<T> sink(Class<S> service, String partition, RequestOptions options,
-      BiConsumer<S, List<T>> call) {
-    throw Unimplemented.failure(this, "sink");
-  }
+  <S, T> WriteStream<T> sink(Class<S> service, String partition, RequestOptions options, BiConsumer<S, List<T>> call);
 
   /**
    * Opens an exchange, as {@link #exchange(String, Class, Class, RequestOptions)} does, with a timeout of 30 seconds.
@@ -809,9 +778,7 @@ public interface Borough {
    *     items or answers, and for options with a request id or of a read; {@code NAME_INVALID}; {@code NOT_STARTED} or
    *     {@code STOPPED} unless this node runs
    */
-  default <I, A> Exchange<I, A> exchange(String partition, Class<I> items, Class<A> answers, RequestOptions options) {
-    throw Unimplemented.failure(this, "exchange");
-  }
+  <I, A> Exchange<I, A> exchange(String partition, Class<I> items, Class<A> answers, RequestOptions options);
 
   /**
    * Follows a stream and misses nothing: whenever it breaks, it is asked for again, from the last item on.
@@ -831,10 +798,8 @@ public interface Borough {
    * @return a stream that begins when its handler is set
    * @throws io.borough.error.BoroughException {@code NOT_STARTED} or {@code STOPPED} unless this node runs
    */
-  default <T, C extends Comparable<? super C>> Subscription<T> follow(C after,
-      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursor) {
-    throw Unimplemented.failure(this, "follow");
-  }
+  <T, C extends Comparable<? super C>> Subscription<T> follow(C after,
+      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursor);
 
   /**
    * Prefer this form unless generated proxies call the address, which need {@link BusOptions#setGeneratedProxies}. It
@@ -868,9 +833,7 @@ public interface Borough {
    *     {@code INVALID_ARGUMENT} when this Vert.x serves the address with another pattern or other options, or
    *     when generated proxies cannot call a method of a service that the pattern has on this node
    */
-  default Future<ExposedAddress> expose(String address, String pattern, BusOptions options) {
-    return Unimplemented.future(this, "expose");
-  }
+  Future<ExposedAddress> expose(String address, String pattern, BusOptions options);
 
   /**
    * Returns a sender whose writes have 30 seconds each, as messages of the event bus do: see {@link #sender(String,
@@ -897,9 +860,7 @@ public interface Borough {
    * @throws io.borough.error.BoroughException when the node does not run, the name is invalid, or the options have a
    *     request id or are those of a read
    */
-  default <T> PartitionSender<T> sender(String partition, RequestOptions options) {
-    throw Unimplemented.failure(this, "sender");
-  }
+  <T> PartitionSender<T> sender(String partition, RequestOptions options);
 
   /**
    * Adds an interceptor for the requests that this node sends: those of {@link #request} and {@link #service}, of its
@@ -916,9 +877,7 @@ public interface Borough {
    * @return this
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when it is null
    */
-  default Borough interceptOutgoing(Interceptor<Invocation> interceptor) {
-    throw Unimplemented.failure(this, "interceptOutgoing");
-  }
+  Borough interceptOutgoing(Interceptor<Invocation> interceptor);
 
   /**
    * Adds an interceptor for the calls that run on this node: request handlers, reads, every kind of turn, attempts of
@@ -936,9 +895,7 @@ public interface Borough {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when it is null; {@code UNSUPPORTED} on a
    *     client, which runs no calls
    */
-  default Borough interceptIncoming(Interceptor<? super Invocation.Incoming> interceptor) {
-    throw Unimplemented.failure(this, "interceptIncoming");
-  }
+  Borough interceptIncoming(Interceptor<? super Invocation.Incoming> interceptor);
 
   /**
    * Declares a view: rows that Borough derives from the entries of partitions, and keeps up to date from their changes.
@@ -963,9 +920,7 @@ public interface Borough {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when an argument is null or malformed, or when
    *     this node has declared the view with a higher version, or with this version and other partitions or keys
    */
-  default View view(String name, int version, String partitions, ViewFunction function) {
-    throw Unimplemented.failure(this, "view");
-  }
+  View view(String name, int version, String partitions, ViewFunction function);
 
   /**
    * Returns a view that any node has declared. Does no I/O; may be called before {@link #start()}.
@@ -974,18 +929,14 @@ public interface Borough {
    * @return the view; it may be kept
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the name is malformed
    */
-  default View view(String name) {
-    throw Unimplemented.failure(this, "view");
-  }
+  View view(String name);
 
   /**
    * Returns the state of each view of the cluster, as {@link View#info()} does.
    *
    * @return the views in the order of their names
    */
-  default Future<List<ViewInfo>> views() {
-    return Unimplemented.future(this, "views");
-  }
+  Future<List<ViewInfo>> views();
 
   /**
    * Returns the nodes of the cluster, and which of them hold and lead which shards, as far as this node knows.
@@ -999,9 +950,7 @@ public interface Borough {
    *
    * @return an object that may be kept over restarts; no I/O
    */
-  default Admin admin() {
-    throw Unimplemented.failure(this, "admin");
-  }
+  Admin admin();
 
   /**
    * Checks whether this node should be sent requests. The answer is that of the gateway's {@code /health/ready}, also
@@ -1012,9 +961,7 @@ public interface Borough {
    *
    * @return the result of each check, within two seconds; does not fail
    */
-  default Future<Health> readiness() {
-    return Unimplemented.future(this, "readiness");
-  }
+  Future<Health> readiness();
 
   /**
    * Sets a handler for failures that no call reports, such as a replica that stopped because its disk failed, or

@@ -1,7 +1,6 @@
 package io.borough;
 
 import io.borough.codec.Codec;
-import io.borough.impl.spi.Unimplemented;
 import io.borough.info.BlobInfo;
 import io.borough.info.ExportInfo;
 import io.borough.info.PartitionInfo;
@@ -127,9 +126,7 @@ public interface Partition {
    * @param keys at most 100,000 keys; a key may occur twice
    * @return as many entries as keys, in their order, null where a key is absent
    */
-  default Future<List<Entry>> getEntries(List<Buffer> keys) {
-    return Unimplemented.future(this, "getEntries");
-  }
+  Future<List<Entry>> getEntries(List<Buffer> keys);
 
   /**
    * Reads a range into a list, as {@link #scan(ScanOptions)} does.
@@ -141,9 +138,7 @@ public interface Partition {
    * @return the entries in key order; at most 10,000, whatever the limit. {@link Listing#isCut(List)} tells whether
    *     more follow
    */
-  default Future<List<Entry>> list(ScanOptions options) {
-    return Unimplemented.future(this, "list");
-  }
+  Future<List<Entry>> list(ScanOptions options);
 
   /**
    * Writes a value, also when the key has one already.
@@ -171,9 +166,7 @@ public interface Partition {
    * @param ttl more than zero, counted from the moment of the write; fractions of a millisecond are rounded up
    * @return the revision of the write, greater than every one before it in this partition
    */
-  default Future<Long> put(Buffer key, Buffer value, Duration ttl) {
-    return Unimplemented.future(this, "put with a time to live");
-  }
+  Future<Long> put(Buffer key, Buffer value, Duration ttl);
 
   /**
    * Removes a key; a key that is absent is not an error.
@@ -212,9 +205,7 @@ public interface Partition {
    * @param ttl as for {@link #put(Buffer, Buffer, Duration)}
    * @return the revision of the write, greater than every one before it in this partition
    */
-  default Future<Long> compareAndPut(Buffer key, Buffer value, long expectedRevision, Duration ttl) {
-    return Unimplemented.future(this, "compareAndPut with a time to live");
-  }
+  Future<Long> compareAndPut(Buffer key, Buffer value, long expectedRevision, Duration ttl);
 
   /**
    * Removes a key if it has not changed since it was read.
@@ -263,9 +254,7 @@ public interface Partition {
    * @param <T> its result
    * @return the result of the run that has taken effect
    */
-  default <T> Future<T> transact(Function<Transaction, Future<T>> work) {
-    return Unimplemented.future(this, "transact");
-  }
+  <T> Future<T> transact(Function<Transaction, Future<T>> work);
 
   /**
    * Stores a stream of any length under a key, in the place of what the key has.
@@ -287,9 +276,7 @@ public interface Partition {
    * @return the number of bytes. Fails as {@link #transact} does, and with the stream's failure as it is. The outcome
    *     is unknown only when that of the last write is, which shows the blob
    */
-  default Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream) {
-    return Unimplemented.future(this, "putBlob");
-  }
+  Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream);
 
   /**
    * Stores a blob that is removed with all its parts when its time to live has passed; otherwise as {@link
@@ -304,9 +291,7 @@ public interface Partition {
    * @param ttl as for {@link #put(Buffer, Buffer, Duration)}; counted from the end of the upload
    * @return the number of bytes
    */
-  default Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream, Duration ttl) {
-    return Unimplemented.future(this, "putBlob with a time to live");
-  }
+  Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream, Duration ttl);
 
   /**
    * Reads what {@link #putBlob} has stored. Changes that come later do not touch the stream.
@@ -322,9 +307,7 @@ public interface Partition {
    * @return the bytes, or null when the key is absent. The stream is paused until it has a handler. Fails with {@code
    *     INVALID_ARGUMENT} when the key has a value that is no blob
    */
-  default Future<BlobStream> getBlob(Buffer key) {
-    return Unimplemented.future(this, "getBlob");
-  }
+  Future<BlobStream> getBlob(Buffer key);
 
   /**
    * Reads a range of a blob, without reading what lies before it; otherwise as {@link #getBlob(Buffer)}.
@@ -334,9 +317,7 @@ public interface Partition {
    * @param length the most bytes to read; {@link Long#MAX_VALUE} for all that follow
    * @return the bytes, or null when the key is absent. Fails with {@code INVALID_ARGUMENT} for a negative number
    */
-  default Future<BlobStream> getBlob(Buffer key, long offset, long length) {
-    return Unimplemented.future(this, "getBlob with a range");
-  }
+  Future<BlobStream> getBlob(Buffer key, long offset, long length);
 
   /**
    * Describes a blob, at the cost of one {@link #get}.
@@ -344,9 +325,7 @@ public interface Partition {
    * @param key the key
    * @return null when the key is absent. Fails with {@code INVALID_ARGUMENT} when the key has a value that is no blob
    */
-  default Future<BlobInfo> blobInfo(Buffer key) {
-    return Unimplemented.future(this, "blobInfo");
-  }
+  Future<BlobInfo> blobInfo(Buffer key);
 
   /**
    * Deletes what {@link #putBlob} has stored.
@@ -354,9 +333,7 @@ public interface Partition {
    * @param key the key
    * @return whether the key was there. Fails as {@link #transact} does
    */
-  default Future<Boolean> deleteBlob(Buffer key) {
-    return Unimplemented.future(this, "deleteBlob");
-  }
+  Future<Boolean> deleteBlob(Buffer key);
 
   /**
    * Removes every key of a range, as one write. The cost is bounded, however many keys the range has.
@@ -379,9 +356,7 @@ public interface Partition {
    *
    * @return the revision of the write, greater than every one before it in this partition
    */
-  default Future<Long> drop() {
-    return Unimplemented.future(this, "drop");
-  }
+  Future<Long> drop();
 
   /**
    * Sets a timer of the partition, in place of the one with the same id. When it is due, it runs a turn of the
@@ -395,9 +370,7 @@ public interface Partition {
    * @param payload for the timer's turn: at most 64 KiB and no streams; null for none
    * @return the revision of the write, greater than every one before it in this partition
    */
-  default Future<Long> setTimer(String id, Instant due, Payload payload) {
-    return Unimplemented.future(this, "setTimer");
-  }
+  Future<Long> setTimer(String id, Instant due, Payload payload);
 
   /**
    * Sets a timer that runs again and again until it is cancelled; otherwise as {@link #setTimer}.
@@ -407,9 +380,7 @@ public interface Partition {
    * @param payload for the timer's turns, or null
    * @return the revision of the write, greater than every one before it in this partition
    */
-  default Future<Long> setPeriodic(String id, Duration every, Payload payload) {
-    return Unimplemented.future(this, "setPeriodic");
-  }
+  Future<Long> setPeriodic(String id, Duration every, Payload payload);
 
   /**
    * Sets a timer that runs at the times of a schedule, as {@link Turn#setCron(String, Cron, Payload)} does; otherwise
@@ -421,9 +392,7 @@ public interface Partition {
    * @param payload for the timer's turns, or null
    * @return the revision of the write, greater than every one before it in this partition
    */
-  default Future<Long> setCron(String id, Cron cron, Payload payload) {
-    return Unimplemented.future(this, "setCron");
-  }
+  Future<Long> setCron(String id, Cron cron, Payload payload);
 
   /**
    * Returns {@link Turn#startTask tasks} of the partition, in the order of their keys as bytes; linearizable. Fails
@@ -433,9 +402,7 @@ public interface Partition {
    * @param limit how many at most, 1 to 1,000
    * @return the next tasks. {@link Listing#isCut(List)} tells whether more follow
    */
-  default Future<List<TaskInfo>> tasks(String after, int limit) {
-    return Unimplemented.future(this, "tasks");
-  }
+  Future<List<TaskInfo>> tasks(String after, int limit);
 
   /**
    * Cancels a task of the partition, as {@link Turn#cancelTask} does; absent is no error. No turn tells the actor.
@@ -443,9 +410,7 @@ public interface Partition {
    * @param key 1 to 64 bytes of UTF-8
    * @return the revision of the write, greater than every one before it in this partition
    */
-  default Future<Long> cancelTask(String key) {
-    return Unimplemented.future(this, "cancelTask");
-  }
+  Future<Long> cancelTask(String key);
 
   /**
    * Cancels a timer; absent is no error. A turn of the timer that has begun ends first.
@@ -453,9 +418,7 @@ public interface Partition {
    * @param id 1 to 64 bytes of UTF-8
    * @return the revision of the write, greater than every one before it in this partition
    */
-  default Future<Long> cancelTimer(String id) {
-    return Unimplemented.future(this, "cancelTimer");
-  }
+  Future<Long> cancelTimer(String id);
 
   /**
    * Returns timers of the partition, in the order of their ids as bytes; linearizable.
@@ -465,9 +428,7 @@ public interface Partition {
    * @return the next timers: fewer than the limit when they have more than a megabyte together. None when there are no
    *     more. {@link Listing#isCut(List)} tells whether more follow
    */
-  default Future<List<Timer>> timers(String after, int limit) {
-    return Unimplemented.future(this, "timers");
-  }
+  Future<List<Timer>> timers(String after, int limit);
 
   /**
    * Returns {@link Turn#send(String, Payload) messages} that wait in the partition's outbox; linearizable. The queued
@@ -482,9 +443,7 @@ public interface Partition {
    * @return the next messages: fewer than the limit when they have more than a megabyte together. {@link
    *     Listing#isCut(List)} tells whether more follow
    */
-  default Future<List<OutboxMessage>> outbox(String after, int limit) {
-    return Unimplemented.future(this, "outbox");
-  }
+  Future<List<OutboxMessage>> outbox(String after, int limit);
 
   /**
    * Returns the refused messages that the partition keeps for an operator, by their numbers; linearizable. A body that
@@ -495,9 +454,7 @@ public interface Partition {
    * @return the next letters: fewer than the limit when they have more than a megabyte together. {@link
    *     Listing#isCut(List)} tells whether more follow
    */
-  default Future<List<DeadLetter>> deadLetters(long after, int limit) {
-    return Unimplemented.future(this, "deadLetters");
-  }
+  Future<List<DeadLetter>> deadLetters(long after, int limit);
 
   /**
    * Removes a dead letter and sends its message again, as one write. The message gets a new number, behind those that
@@ -509,9 +466,7 @@ public interface Partition {
    * @param number the {@link DeadLetter#number()}
    * @return the revision of the write, greater than every one before it in this partition
    */
-  default Future<Long> retryDeadLetter(long number) {
-    return Unimplemented.future(this, "retryDeadLetter");
-  }
+  Future<Long> retryDeadLetter(long number);
 
   /**
    * Removes a dead letter for good; no turn runs. Fails also with {@link io.borough.error.RejectedException} {@code
@@ -520,9 +475,7 @@ public interface Partition {
    * @param number the {@link DeadLetter#number()}
    * @return the revision of the write, greater than every one before it in this partition
    */
-  default Future<Long> dropDeadLetter(long number) {
-    return Unimplemented.future(this, "dropDeadLetter");
-  }
+  Future<Long> dropDeadLetter(long number);
 
   /**
    * Reads a range as a stream, in key order.
@@ -550,9 +503,7 @@ public interface Partition {
    * @param options where to begin and what to deliver; copied
    * @return a feed that has begun, to be closed
    */
-  default ChangeStream changes(ChangeOptions options) {
-    throw Unimplemented.failure(this, "changes");
-  }
+  ChangeStream changes(ChangeOptions options);
 
   /**
    * Follows one value or table of the partition, with decoded keys and values, and no other entry. A drop of the
@@ -565,9 +516,7 @@ public interface Partition {
    * @param <V> the values' type
    * @return a feed that has begun, to be closed
    */
-  default <K, V> TypedChangeStream<K, V> changes(StateDeclaration<K, V> state, ChangeOptions options) {
-    throw Unimplemented.failure(this, "changes");
-  }
+  <K, V> TypedChangeStream<K, V> changes(StateDeclaration<K, V> state, ChangeOptions options);
 
   /**
    * Writes the partition's entries, blobs and timers as lines of JSON, all as they were at one moment; linearizable.
@@ -581,9 +530,7 @@ public interface Partition {
    * @param out ended after the last line; left open after a failure
    * @return completes when the stream has ended
    */
-  default Future<ExportInfo> exportTo(WriteStream<Buffer> out) {
-    return Unimplemented.future(this, "exportTo");
-  }
+  Future<ExportInfo> exportTo(WriteStream<Buffer> out);
 
   /**
    * Stores what {@link #exportTo} has written, of any partition of any cluster. Expiries and timers keep their points
@@ -612,9 +559,7 @@ public interface Partition {
    * @param in UTF-8 or UTF-16, with any line ends; read as fast as it is written, and left paused after a failure
    * @return what the export holds, with the entries that have expired since
    */
-  default Future<ExportInfo> importFrom(ReadStream<Buffer> in) {
-    return Unimplemented.future(this, "importFrom");
-  }
+  Future<ExportInfo> importFrom(ReadStream<Buffer> in);
 
   /**
    * Estimates the disk space of a range, without reading the range.

@@ -2,7 +2,6 @@ package io.borough;
 
 import io.borough.impl.payload.PayloadItems;
 import io.borough.impl.payload.PayloadValue;
-import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -165,9 +164,7 @@ public interface Payload {
    *     is sent or replied with, and does not complete before that
    * @throws IllegalArgumentException when the payload has no stream of that name
    */
-  default Future<Void> sent(String name) {
-    return Unimplemented.future(this, "sent");
-  }
+  Future<Void> sent(String name);
 
   /**
    * Returns the names of the streams, in the order they were attached.

@@ -1,7 +1,6 @@
 package io.borough;
 
 import io.borough.impl.payload.ItemAnswers;
-import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;
@@ -110,6 +109,8 @@ public interface Request extends Call {
     return ItemAnswers.oneByOne(this, itemType, answerType, function);
   }
 
+  // These defaults describe a request without a caller, such as an application's test makes. Borough overrides them.
+
   /**
    * Lets the request's streams outlive the reply and the reply's streams. A handler calls this before it replies, and
    * must then read each stream to its end or close it. The streams still fail when the handler fails or is too late.
@@ -120,11 +121,7 @@ public interface Request extends Call {
    *
    * @throws IllegalStateException when the handler has answered already
    */
-  default void keepReading() {
-    throw Unimplemented.failure(this, "keepReading");
-  }
-
-  // These defaults describe a request without a caller, such as an application's test makes. Borough overrides them.
+  default void keepReading() {}
 
   /**
    * Makes a channel for the reply that belongs to the request's partition. It fails with {@code STREAM_RESET} when this

@@ -10,7 +10,6 @@ import io.borough.impl.recording.RecordedTask;
 import io.borough.impl.recording.ResultCalls;
 import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.spi.TypedTasks;
-import io.borough.impl.spi.Unimplemented;
 import io.borough.impl.warning.ValueWarnings;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -306,7 +305,7 @@ public final class ServiceCall<R> {
     if (turn instanceof TypedTasks tasks && turn instanceof TurnWrites) {
       return tasks;
     }
-    throw Unimplemented.failure(turn, "callTask");
+    throw new IllegalArgumentException("callTask needs a turn of Borough's own, not a " + turn.getClass().getName());
   }
 
   /**

@@ -6,7 +6,6 @@ import io.borough.impl.recording.RecordedCall;
 import io.borough.impl.recording.RecordedQuestion;
 import io.borough.impl.recording.RecordedTask;
 import io.borough.impl.spi.NamedTimers;
-import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
@@ -179,9 +178,7 @@ public interface Turn extends ReadTurn {
    * @param payload for the timer's turns, or null
    * @return this
    */
-  default Turn setCron(String id, Cron cron, Payload payload) {
-    throw Unimplemented.failure(this, "setCron");
-  }
+  Turn setCron(String id, Cron cron, Payload payload);
 
   /**
    * Sets a timer {@link #setCron(String, Cron, Payload) by a schedule} that calls a method, as
@@ -257,9 +254,7 @@ public interface Turn extends ReadTurn {
    * @param message a body of at most 64 KiB, and no streams
    * @return the message
    */
-  default OutgoingMessage sendAfter(Duration delay, String partition, Payload message) {
-    throw Unimplemented.failure(this, "sendAfter");
-  }
+  OutgoingMessage sendAfter(Duration delay, String partition, Payload message);
 
   /**
    * Sends a message that calls a method, a time after this turn: see {@link #send(Class, String, Consumer)} and {@link
@@ -330,9 +325,7 @@ public interface Turn extends ReadTurn {
    *     and takes effect once; within the limits of a message
    * @return this
    */
-  default Turn ask(String partition, Payload message, Payload onAnswer) {
-    throw Unimplemented.failure(this, "ask");
-  }
+  Turn ask(String partition, Payload message, Payload onAnswer);
 
   /** {@return the answer to a {@link #ask question} of this partition that runs this turn; null in any other turn} */
   default Answer answer() {
@@ -373,9 +366,7 @@ public interface Turn extends ReadTurn {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} unless the text has 1 to 1,024 characters,
    *     {@code UNSUPPORTED} below feature level 12, or {@code TURN_OVER}. The turn then fails with that code
    */
-  default Turn setCause(String cause) {
-    throw Unimplemented.failure(this, "setCause");
-  }
+  Turn setCause(String cause);
 
   /**
    * Has the id of the next task or message that this turn creates follow from a text alone, for a library that names
@@ -389,22 +380,16 @@ public interface Turn extends ReadTurn {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} unless the text has 1 to 1,024 characters,
    *     {@code UNSUPPORTED} below feature level 14, or {@code TURN_OVER}. The turn then fails with that code
    */
-  default Turn deriveNextId(String text) {
-    throw Unimplemented.failure(this, "deriveNextId");
-  }
+  Turn deriveNextId(String text);
 
   /** {@return the cluster's feature level as this node knows it, for a library that changes what it stores} */
-  default int featureLevel() {
-    throw Unimplemented.failure(this, "featureLevel");
-  }
+  int featureLevel();
 
   /**
    * {@return the feature level at which the cluster was founded, or 0 if that was below 13} No upgrade or restore
    * changes it, so a library can choose by it a rule that must be the same when work is repeated after a restore.
    */
-  default int foundingLevel() {
-    throw Unimplemented.failure(this, "foundingLevel");
-  }
+  int foundingLevel();
 
   /**
    * Cancels a timer when the turn succeeds; absent is no error.
@@ -431,9 +416,7 @@ public interface Turn extends ReadTurn {
    *     BATCH_TOO_LARGE} beyond 1,024 tasks or {@code maxBatchBytes} in one turn, {@code UNSUPPORTED} below feature
    *     level 10, or {@code TURN_OVER}. The turn then fails with that code, even if the actor catches the exception
    */
-  default Turn startTask(String key, String name, Payload input) {
-    throw Unimplemented.failure(this, "startTask");
-  }
+  Turn startTask(String key, String name, Payload input);
 
   /**
    * Starts a durable task that calls a method of an interface; otherwise as {@link #startTask(String, String,
@@ -501,9 +484,7 @@ public interface Turn extends ReadTurn {
    * @return this
    * @throws io.borough.error.RejectedException as {@link #startTask(String, String, Payload)} does
    */
-  default Turn cancelTask(String key) {
-    throw Unimplemented.failure(this, "cancelTask");
-  }
+  Turn cancelTask(String key);
 
   /** {@return the end of the task that runs this turn, also that of a callback; null in any other turn} */
   default TaskResult taskResult() {

@@ -1,7 +1,6 @@
 package io.borough;
 
 import io.borough.codec.Codec;
-import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Collection;
@@ -89,9 +88,7 @@ public interface TypedPartition<K, V> {
    * @param ttl more than zero
    * @return the revision of the write
    */
-  default Future<Long> put(K key, V value, Duration ttl) {
-    return Unimplemented.future(this, "put with a time to live");
-  }
+  Future<Long> put(K key, V value, Duration ttl);
 
   /**
    * Writes values together or not at all, as one {@link WriteBatch} does and within its bounds. Of several values with
@@ -102,9 +99,7 @@ public interface TypedPartition<K, V> {
    * @return the revision of the write, which all of the entries have. Fails with {@code BATCH_TOO_LARGE} beyond {@code
    *     maxBatchBytes}, and then nothing was written
    */
-  default Future<Long> putAll(Collection<? extends V> values, Function<? super V, ? extends K> keyOf) {
-    return Unimplemented.future(this, "putAll");
-  }
+  Future<Long> putAll(Collection<? extends V> values, Function<? super V, ? extends K> keyOf);
 
   /**
    * Writes entries together or not at all, as {@link #putAll(Collection, Function)} does.
@@ -112,9 +107,7 @@ public interface TypedPartition<K, V> {
    * @param entries are encoded at once
    * @return the revision of the write, which all of the entries have
    */
-  default Future<Long> putAll(Map<? extends K, ? extends V> entries) {
-    return Unimplemented.future(this, "putAll");
-  }
+  Future<Long> putAll(Map<? extends K, ? extends V> entries);
 
   /**
    * Removes a key, as {@link Partition#delete} does.
@@ -144,9 +137,7 @@ public interface TypedPartition<K, V> {
    * @param ttl more than zero
    * @return the revision of the write
    */
-  default Future<Long> compareAndPut(K key, V value, long expectedRevision, Duration ttl) {
-    return Unimplemented.future(this, "compareAndPut with a time to live");
-  }
+  Future<Long> compareAndPut(K key, V value, long expectedRevision, Duration ttl);
 
   /**
    * Removes a key if it has not changed since it was read, as {@link Partition#compareAndDelete} does.
@@ -163,9 +154,7 @@ public interface TypedPartition<K, V> {
    * @param options what to read, with bounds in encoded form; copied
    * @return at most 10,000 entries, and whether more follow
    */
-  default Future<Listing<TypedEntry<K, V>>> list(ScanOptions options) {
-    return Unimplemented.future(this, "list");
-  }
+  Future<Listing<TypedEntry<K, V>>> list(ScanOptions options);
 
   /**
    * Reads a range as a stream, as {@link Partition#scan(ScanOptions)} does. Its order is that of the encoded keys.
@@ -181,7 +170,5 @@ public interface TypedPartition<K, V> {
    * @param options where to begin and what to deliver, with bounds in encoded form; copied
    * @return a feed that has begun, to be closed
    */
-  default TypedChangeStream<K, V> changes(ChangeOptions options) {
-    throw Unimplemented.failure(this, "changes");
-  }
+  TypedChangeStream<K, V> changes(ChangeOptions options);
 }

@@ -1,6 +1,5 @@
 package io.borough;
 
-import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 
 /**
@@ -25,7 +24,5 @@ public interface TypedReadTurn<K, V> {
    * @param options the range, with bounds in encoded form, the direction and the limit
    * @return at most 10,000 entries, and whether more follow
    */
-  default Future<Listing<TypedEntry<K, V>>> list(ScanOptions options) {
-    return Unimplemented.future(this, "list");
-  }
+  Future<Listing<TypedEntry<K, V>>> list(ScanOptions options);
 }

@@ -1,6 +1,5 @@
 package io.borough;
 
-import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -40,9 +39,7 @@ public interface WriteBatch {
    * @param ttl as for {@link Partition#put(Buffer, Buffer, Duration)}
    * @return this
    */
-  default WriteBatch put(Buffer key, Buffer value, Duration ttl) {
-    throw Unimplemented.failure(this, "put with a time to live");
-  }
+  WriteBatch put(Buffer key, Buffer value, Duration ttl);
 
   /**
    * Adds the removal of a key; a key that is absent is not an error.
@@ -70,9 +67,7 @@ public interface WriteBatch {
    *     must exist at any revision; a lower number is {@code INVALID_ARGUMENT}
    * @return this
    */
-  default WriteBatch expect(Buffer key, long revision) {
-    throw Unimplemented.failure(this, "expect");
-  }
+  WriteBatch expect(Buffer key, long revision);
 
   /**
    * Writes everything that was added, or nothing. A batch without operations is written too, and changes nothing.

@@ -70,8 +70,8 @@
  * {@code io.borough.verticles} (what a data node runs). The page {@code docs/internals/core.md} of the source follows a
  * write, a read and a request through their classes.
  *
- * <p>An application may implement these interfaces, for example as decorators or test doubles. A method that a later
- * release adds has a default; where only a node can do the work, the default fails with {@code UNSUPPORTED}.
+ * <p>Borough implements the interfaces that it hands out, such as {@link Borough}, {@link Partition} and {@link Turn},
+ * and a release may add methods to them.
  *
  * <p>Threads: every interface here may be used from any thread. A future that a method returns completes on the
  * caller's context: the one current when the method was called, or a new one where the caller had none. Where

@@ -1,34 +1,17 @@
 package io.borough;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.borough.error.ErrorCode;
-import io.borough.error.RejectedException;
 import io.borough.testing.UnitTest;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** An application's implementation of an interface has only the methods of the release that it was written for. */
+/** An application's test may make a request or a payload of its own. */
 @UnitTest
 class DefaultMethodsTest {
-  private static final Buffer KEY = Buffer.buffer("k");
-
   record Point(int x) {}
-
-  /** A default that dropped the time to live or the condition would write what was not asked for. */
-  @Test
-  void aMethodThatOnlyANodeCanServeFailsByItsName() {
-    assertThat(implementation(Partition.class, null).put(KEY, KEY, Duration.ofSeconds(1)).cause())
-        .isInstanceOfSatisfying(RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED))
-        .hasMessageContaining("does not implement put with a time to live");
-    assertThatThrownBy(() -> implementation(WriteBatch.class, null).expect(KEY, 1))
-        .isInstanceOf(RejectedException.class).hasMessageContaining("does not implement expect");
-  }
 
   @Test
   void aPayloadIsReadAsATypeFromItsBody() {

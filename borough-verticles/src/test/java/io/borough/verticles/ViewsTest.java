@@ -908,7 +908,7 @@ class ViewsTest {
     assertThat(get("/views/web?encoding=utf8").getJsonObject("failure").getMap())
         .containsEntry("partition", "web/7").containsEntry("key", "short");
     eventually(() -> assertThat(http.send("GET", "/metrics", null).body())
-        .containsPattern("borough_views_stuck\\S* 1").containsPattern("borough_views_lag_milliseconds\\S* [1-9]")
+        .containsPattern("borough_views_stuck\\S* 1")
         .containsPattern("borough_views_lag_seconds\\S* \\d+\\.0*[1-9]"));
     eventually(() -> assertThat(http.send("GET", "/views/web/rows?wait&timeoutMs=100", null))
         .matches(answer -> answer.status() == 503 && answer.body().contains("VIEW_BEHIND")

@@ -104,34 +104,6 @@ public final class JsonValues {
   }
 
   /**
-   * Converts an object into a payload's body.
-   *
-   * @param value as {@link #toText(Object, Type)} takes it
-   * @param type as which the other side reads it
-   * @return null, a {@link JsonObject} or a {@link JsonArray}
-   * @deprecated {@link #toText(Object, Type)} keeps the digits of numbers, and builds no tree
-   */
-  @Deprecated
-  public static Object toBody(Object value, Type type) {
-    JsonText text = toText(value, type);
-    return text == null ? null : text.tree();
-  }
-
-  /**
-   * Converts a method's arguments into a payload's body.
-   *
-   * @param values as {@link #toText(Object[], Type[])} takes them
-   * @param types as which the other side reads them
-   * @return null, a {@link JsonObject} or a {@link JsonArray}
-   * @deprecated {@link #toText(Object[], Type[])} keeps the digits of numbers, and builds no tree
-   */
-  @Deprecated
-  public static Object toBody(Object[] values, Type[] types) {
-    JsonText text = toText(values, types);
-    return text == null ? null : text.tree();
-  }
-
-  /**
    * Returns how many values a body has.
    *
    * @param body of a payload

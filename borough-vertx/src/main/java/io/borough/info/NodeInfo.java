@@ -50,17 +50,6 @@ public record NodeInfo(
   }
 
   /**
-   * Creates the row of a node whose feature level is not known, and therefore 0.
-   *
-   * @deprecated use the constructor that takes the feature level
-   */
-  @Deprecated
-  public NodeInfo(String nodeId, String host, int port, int busPort, int raftPort, int httpPort, NodeState state,
-      String zone, int weight) {
-    this(nodeId, host, port, busPort, raftPort, httpPort, state, zone, weight, 0);
-  }
-
-  /**
    * Returns the JSON form that the gateway sends.
    *
    * @return {@code {"nodeId","host","port","busPort","raftPort","httpPort","state","zone","weight","featureLevel"}},

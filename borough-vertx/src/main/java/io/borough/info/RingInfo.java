@@ -46,16 +46,6 @@ public record RingInfo(
   }
 
   /**
-   * Creates a ring of feature level 0, whose redundancy is not fixed yet (-1).
-   *
-   * @deprecated use the constructor that takes the redundancy and the feature level
-   */
-  @Deprecated
-  public RingInfo(String clusterName, String clusterId, long epoch, List<NodeInfo> nodes, List<ShardInfo> shards) {
-    this(clusterName, clusterId, epoch, -1, 0, nodes, shards);
-  }
-
-  /**
    * Returns whether the cluster is at rest: every shard has all its replicas, on nodes that are UP, none of them is
    * being moved, no shard is being split, and the preferred leader leads.
    *

@@ -10,7 +10,7 @@ import java.util.List;
  * that makes a node calls it. The sizes, {@code shards}, {@code redundancy} and the Raft settings should be the same on
  * every node of a cluster.
  */
-public final class BoroughOptions extends AbstractOptions<BoroughOptions> implements ErasedSetters<BoroughOptions> {
+public final class BoroughOptions extends AbstractOptions<BoroughOptions> {
   /** A name for applications that run one cluster. */
   public static final String DEFAULT_CLUSTER_NAME = "borough";
 
@@ -265,7 +265,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when it does not have 1 to 255 characters, or contains a space or a port
    */
-  @Override
   public BoroughOptions setHost(String host) {
     return set(HOST, host);
   }
@@ -287,7 +286,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when it has more than 255 characters, or contains a space or a port
    */
-  @Override
   public BoroughOptions setAdvertisedHost(String advertisedHost) {
     return set(ADVERTISED_HOST, advertisedHost);
   }
@@ -304,7 +302,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setAdvertisedPort(int advertisedPort) {
     return set(ADVERTISED_PORT, advertisedPort);
   }
@@ -321,7 +318,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setAdvertisedBusPort(int advertisedBusPort) {
     return set(ADVERTISED_BUS_PORT, advertisedBusPort);
   }
@@ -338,7 +334,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setAdvertisedRaftPort(int advertisedRaftPort) {
     return set(ADVERTISED_RAFT_PORT, advertisedRaftPort);
   }
@@ -355,7 +350,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setAdvertisedHttpPort(int advertisedHttpPort) {
     return set(ADVERTISED_HTTP_PORT, advertisedHttpPort);
   }
@@ -373,7 +367,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setPort(int port) {
     return set(PORT, port);
   }
@@ -390,7 +383,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setBusPort(int busPort) {
     return set(BUS_PORT, busPort);
   }
@@ -407,7 +399,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setRaftPort(int raftPort) {
     return set(RAFT_PORT, raftPort);
   }
@@ -424,7 +415,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setHttpPort(int httpPort) {
     return set(HTTP_PORT, httpPort);
   }
@@ -450,7 +440,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when an address is malformed or there are too many
    */
-  @Override
   public BoroughOptions setBase(List<String> base) {
     return set(BASE, base);
   }
@@ -466,7 +455,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @param role {@link Role#DATA} by default
    * @return this
    */
-  @Override
   public BoroughOptions setRole(Role role) {
     return set(ROLE, role);
   }
@@ -491,7 +479,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when an entry is malformed or there are too many
    */
-  @Override
   public BoroughOptions setHttpHosts(List<String> httpHosts) {
     return set(HTTP_HOSTS, httpHosts);
   }
@@ -510,7 +497,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when an entry is malformed or there are too many
    */
-  @Override
   public BoroughOptions setHttpCors(List<String> httpCors) {
     return set(HTTP_CORS, httpCors);
   }
@@ -546,7 +532,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when it has not 1 to 4,096 characters
    */
-  @Override
   public BoroughOptions setDataDir(String dataDir) {
     return set(DATA_DIR, dataDir);
   }
@@ -569,7 +554,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when it has not 0 to 64 characters
    */
-  @Override
   public BoroughOptions setZone(String zone) {
     return set(ZONE, zone);
   }
@@ -586,7 +570,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setWeight(int weight) {
     return set(WEIGHT, weight);
   }
@@ -604,7 +587,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setRequestTimeoutMs(long requestTimeoutMs) {
     return set(REQUEST_TIMEOUT_MS, requestTimeoutMs);
   }
@@ -634,7 +616,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setMaxRequestsInFlight(int maxRequestsInFlight) {
     set(MAX_REQUESTS_IN_FLIGHT, maxRequestsInFlight);
     hasMaxRequestsInFlight = true;
@@ -653,7 +634,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
-  @Override
   public BoroughOptions setStartTimeoutMs(long startTimeoutMs) {
     return set(START_TIMEOUT_MS, startTimeoutMs);
   }

@@ -170,7 +170,7 @@ class ClusterManagerTest {
   @Test
   void aRefusalIsLoggedOnceAndUsersTextStaysText() {
     List<String> lines = new CopyOnWriteArrayList<>();
-    Logger log = Logger.getLogger("io.borough.cluster.impl.RefusalLog");
+    Logger log = Logger.getLogger("io.borough.cluster.impl.CallWarnings");
     log.setFilter(line -> lines.add(line.getLevel() + " " + line.getMessage()));
     try {
       Node node = join(CLUSTER.node(0), LONG);

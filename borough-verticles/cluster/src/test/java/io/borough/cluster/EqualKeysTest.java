@@ -241,7 +241,7 @@ class EqualKeysTest {
   @Test
   void theFirstKeyOfAClassWhoseEqualsIgnoresContentsIsNamedInTheLog() {
     List<String> lines = new CopyOnWriteArrayList<>();
-    Logger log = Logger.getLogger("io.borough.cluster.impl.RefusalLog");
+    Logger log = Logger.getLogger("io.borough.cluster.impl.CallWarnings");
     log.setFilter(line -> lines.add(line.getMessage()));
     try {
       Stream.of(new Range("a", 1), new Pair("a", 1L), new Plain("a", 1), new Derived(1), DAY, new Labelled(1, "a"),

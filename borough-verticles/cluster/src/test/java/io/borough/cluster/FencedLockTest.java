@@ -131,7 +131,7 @@ class FencedLockTest {
   @Test
   void aLockThatNobodyCanReleaseIsNamedInTheLog() {
     List<String> lines = new CopyOnWriteArrayList<>();
-    Logger log = Logger.getLogger("io.borough.cluster.impl.RefusalLog");
+    Logger log = Logger.getLogger("io.borough.cluster.impl.CallWarnings");
     log.setFilter(line -> lines.add(line.getMessage()));
     try {
       BoroughSharedData shared = on(cluster.borough(), Duration.ofSeconds(3));

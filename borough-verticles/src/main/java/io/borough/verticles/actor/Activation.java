@@ -42,7 +42,7 @@ import org.slf4j.Logger;
  * <p>Thread: the runner's context, and {@link #context} for the methods that call the actor.
  */
 final class Activation {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.Activation");
+  private static final Logger LOG = EscapingLogger.of(Activation.class);
   private static final int LOADING_CALLS = 2; // the activation, and the call that has caused it
 
   private final Context context;

@@ -57,7 +57,7 @@ import org.slf4j.Logger;
  * <p>Thread: the runner's context.
  */
 final class ActorCall {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.ActorCall");
+  private static final Logger LOG = EscapingLogger.of(ActorCall.class);
 
   private final TurnContext shared;
   private final Context context;

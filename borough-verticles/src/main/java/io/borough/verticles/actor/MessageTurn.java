@@ -62,7 +62,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   /** Likewise, a refusal may fill it further than the turn of a message. */
   private static final int OUTBOXES_WITH_REFUSALS = 3;
 
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.MessageTurn");
+  private static final Logger LOG = EscapingLogger.of(MessageTurn.class);
   private static final LogLimiter DEAD_LETTER_LINES = new LogLimiter(10, Duration.ofMinutes(1));
 
   private final ActorCall call;

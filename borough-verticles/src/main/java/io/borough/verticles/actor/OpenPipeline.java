@@ -68,7 +68,7 @@ import org.slf4j.Logger;
  * <p>Thread: the runner's context.
  */
 final class OpenPipeline {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.TurnChain");
+  private static final Logger LOG = EscapingLogger.of(OpenPipeline.class);
   private static final int MAX_TURNS = 256; // for which a direct write waits, and whose writes are on their way
   private static final int EXTEND_EVERY = 32; // writes
   private static final long MAX_BYTES = 4 << 20; // of the pending writes, which stay in memory

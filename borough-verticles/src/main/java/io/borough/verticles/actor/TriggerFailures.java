@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  * Thread: any. Bound: about {@link #MAX_KEPT_BYTES}.
  */
 public final class TriggerFailures {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.TriggerFailures");
+  private static final Logger LOG = EscapingLogger.of(TriggerFailures.class);
   private static final int MAX_KEPT_BYTES = 2 << 20; // some 10,000 triggers with short names
   private static final long GRACE_MS = 30_000;
   private static final Set<String> UNCALLABLE = Set.of("UNKNOWN_METHOD", "UNREADABLE_ARGUMENTS");

@@ -40,7 +40,7 @@ import org.slf4j.Logger;
  * <p>Thread: the context, except {@link #take} and {@link #stop}.
  */
 public final class TurnRunner {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.TurnRunner");
+  private static final Logger LOG = EscapingLogger.of(TurnRunner.class);
   private static final long BLOCKED_MS = 1_000;
 
   private final TurnContext shared;

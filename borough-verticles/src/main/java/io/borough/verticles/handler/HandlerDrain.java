@@ -33,7 +33,7 @@ public final class HandlerDrain {
   /** After this time a drain is held up, and the requests that wait for the successor need a stand-in. */
   private static final long HELD_UP_MS = 3_000;
   private static final long POLL_MS = 10;
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.PatternHandlers");
+  private static final Logger LOG = EscapingLogger.of(HandlerDrain.class);
 
   private final DeploymentRegistry registry;
   private final Ticker ticker;

@@ -29,7 +29,7 @@ public final class EscapingLogger extends LegacyAbstractLogger {
     return of(owner.getName());
   }
 
-  /** Returns the logger of a name. A class that moves keeps its released name, by which users configure levels. */
+  /** Returns the logger of a name. */
   public static Logger of(String name) {
     return new EscapingLogger(name);
   }

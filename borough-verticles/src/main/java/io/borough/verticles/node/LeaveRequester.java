@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * <p>Thread: any.
  */
 public final class LeaveRequester {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.LeaveRequester");
+  private static final Logger LOG = EscapingLogger.of(LeaveRequester.class);
   private static final long LOG_EVERY_MS = 30_000;
   private static final long ASK_TIMEOUT_MS = 5_000;
   private static final long PAUSE_MS = 200;

@@ -1,22 +1,30 @@
 package io.borough.verticles.gateway;
 
 import io.borough.BlobStream;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
 import io.borough.Cron;
+import io.borough.DeadLetter;
 import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.EntryStream;
 import io.borough.KeyRange;
 import io.borough.Listing;
+import io.borough.OutboxMessage;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.StateDeclaration;
 import io.borough.TaskInfo;
 import io.borough.Timer;
 import io.borough.Transaction;
+import io.borough.TypedChangeStream;
 import io.borough.TypedPartition;
 import io.borough.WriteBatch;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
+import io.borough.info.BlobInfo;
+import io.borough.info.ExportInfo;
 import io.borough.info.PartitionInfo;
 import io.borough.info.ReplicaInfo;
 import io.borough.info.ReplicaRole;
@@ -25,6 +33,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -324,6 +333,61 @@ final class MemoryPartition implements Partition {
 
   @Override
   public <K, V> TypedPartition<K, V> as(Codec<K> keys, Codec<V> values) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream, Duration ttl) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<BlobStream> getBlob(Buffer key, long offset, long length) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<BlobInfo> blobInfo(Buffer key) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<List<OutboxMessage>> outbox(String after, int limit) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<List<DeadLetter>> deadLetters(long after, int limit) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<Long> retryDeadLetter(long number) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<Long> dropDeadLetter(long number) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public ChangeStream changes(ChangeOptions options) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <K, V> TypedChangeStream<K, V> changes(StateDeclaration<K, V> state, ChangeOptions options) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<ExportInfo> exportTo(WriteStream<Buffer> out) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<ExportInfo> importFrom(ReadStream<Buffer> in) {
     throw new UnsupportedOperationException();
   }
 }

@@ -38,7 +38,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param <S> the type that the fluent methods return; the subclass must be of that type
  */
 public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStream<T>, Releasable {
-  private static final EscapingLog LOG = new EscapingLog("io.borough.impl.stream.PullStream");
+  private static final EscapingLog LOG = new EscapingLog(PullStream.class);
 
   private final Context context; // or null
   private final SerialRunner serial; // in place of a context

@@ -6,7 +6,6 @@ import io.borough.Question;
 import io.borough.Turn;
 import io.borough.impl.spi.TypedTasks;
 import io.borough.impl.spi.TypedTasks.Callback;
-import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import java.lang.reflect.Type;
 import java.util.function.BiConsumer;
@@ -18,7 +17,7 @@ import java.util.function.Supplier;
 public record RecordedQuestion<R>(TurnWrites writes, TypedTasks.Started asked, Type result) implements Question<R> {
   public static <S, R> Question<R> ask(Turn turn, Class<S> service, String partition, Function<S, Future<R>> call) {
     if (!(turn instanceof TypedTasks asker && turn instanceof TurnWrites writes)) {
-      throw Unimplemented.failure(turn, "ask");
+      throw new IllegalArgumentException("ask needs a turn of Borough's own, not a " + turn.getClass().getName());
     }
     RecordedTask.Start start = RecordedTask.record(writes, service, call);
     return new RecordedQuestion<>(writes, asker.askTyped(partition, start.request()), start.result());

@@ -10,7 +10,6 @@ import io.borough.impl.recording.CallRecorder.Use;
 import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.spi.TypedTasks;
 import io.borough.impl.spi.TypedTasks.Callback;
-import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.lang.invoke.MethodType;
@@ -47,7 +46,7 @@ public final class RecordedTask<R> implements StartedTask<R> {
   public static <T, R> StartedTask<R> start(Turn turn, String key, Class<T> tasks, Function<T, Future<R>> call,
       boolean blocking) {
     if (!(turn instanceof TypedTasks starter && turn instanceof TurnWrites writes)) {
-      throw Unimplemented.failure(turn, "callTask");
+      throw new IllegalArgumentException("callTask needs a turn of Borough's own, not a " + turn.getClass().getName());
     }
     Start start = RecordedCall.refusing(writes, () -> Start.of(ResultCalls.record(tasks, call,
         RecordedCall::encodeRequest, recorded -> requireKind(recorded, blocking))));

@@ -18,11 +18,6 @@ public final class EscapingLog {
     logger = LoggerFactory.getLogger(owner);
   }
 
-  /** Creates the log of a name. A class that moves keeps its released name, by which users configure levels. */
-  public EscapingLog(String name) {
-    logger = LoggerFactory.getLogger(name);
-  }
-
   /** Logs a line and a stack trace at the level DEBUG. */
   public void debug(String message, Throwable cause) {
     EscapedLine line = new EscapedLine(message, cause);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * has at most {@value #MAX_LINES} lines, and no line twice. Thread: any.
  */
 public final class CallWarnings {
-  private static final System.Logger LOG = System.getLogger("io.borough.cluster.impl.RefusalLog"); // as released
+  private static final System.Logger LOG = System.getLogger(CallWarnings.class.getName());
   private static final int MAX_LINES = 100;
   private static final int MAX_SUBJECT_CHARS = 400;
 

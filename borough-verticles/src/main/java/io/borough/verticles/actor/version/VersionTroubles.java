@@ -28,7 +28,7 @@ import org.slf4j.Logger;
  * <p>Thread: any. Bound: about {@link #MAX_KEPT} partitions.
  */
 public final class VersionTroubles implements MetricSource {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.turn.version.VersionTroubles");
+  private static final Logger LOG = EscapingLogger.of(VersionTroubles.class);
   private static final int MAX_KEPT = 10_000;
   private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(15); // longer than a failing timer's longest pause
 

@@ -20,7 +20,7 @@ public final class HttpErrors {
   public static final String INVALID_TOKEN = "the token is unknown, expired, or not meant for this gateway";
 
   private static final String BEARER = "Bearer";
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.gateway.exchange.HttpErrors");
+  private static final Logger LOG = EscapingLogger.of(HttpErrors.class);
 
   private HttpErrors() {}
 

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
  * <p>Thread: any.
  */
 public final class ViewSourceCheck {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.ViewSourceCheck");
+  private static final Logger LOG = EscapingLogger.of(ViewSourceCheck.class);
 
   private final Map<String, Deployment> deployments;
   private final Map<String, Source> sources = new HashMap<>(); // by the view's name; guarded by this, as the next

@@ -54,7 +54,7 @@ import org.slf4j.Logger;
  * <p>Thread: one event loop, which is none of these contexts.
  */
 public final class TaskCaller {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.TaskCaller");
+  private static final Logger LOG = EscapingLogger.of(TaskCaller.class);
   private static final int MAX_OUTCOME_BYTES = 256 * 1_024; // more than a body and headers; bounds a refusal
 
   private final LogLimiter unusableLines = new LogLimiter(1, Duration.ofSeconds(1), 20);

@@ -34,7 +34,7 @@ import org.slf4j.Logger;
  * tries that until it succeeds or the node stops. Thread: any.
  */
 public final class ScheduleRegistry {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.handler.ScheduleRegistry");
+  private static final Logger LOG = EscapingLogger.of(ScheduleRegistry.class);
   private static final long RETRY_MS = 1_000;
 
   private final TaskRegistry tasks;

@@ -20,7 +20,5 @@ public record ViewMetrics(Views views) implements MetricSource {
         () -> views.totals().skipped());
     metrics.registerSeconds("borough.views.lag.seconds", "Age of the oldest change that a view of this node lacks",
         () -> views.totals().maxLagMs());
-    metrics.register("borough.views.lag.milliseconds", "Deprecated: the lag of the views in milliseconds",
-        () -> views.totals().maxLagMs());
   }
 }

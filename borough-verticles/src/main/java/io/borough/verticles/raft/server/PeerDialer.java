@@ -40,8 +40,7 @@ import org.slf4j.Logger;
  * <p>Thread: any; no method waits. Bound: {@value #MAX_THREADS} threads.
  */
 final class PeerDialer implements AutoCloseable {
-  /** Has the name under which releases have logged that a connection was not made again. */
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.raft.RaftVerticle");
+  private static final Logger LOG = EscapingLogger.of(PeerDialer.class);
   private static final int MAX_THREADS = 4;
 
   private final KeepAlive keepAlive;

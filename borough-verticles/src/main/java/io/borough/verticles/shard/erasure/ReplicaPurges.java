@@ -54,7 +54,7 @@ import org.slf4j.Logger;
  * most one purge in an interval.
  */
 public final class ReplicaPurges implements ShardFeature {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.shard.monitor.ReplicaPurges");
+  private static final Logger LOG = EscapingLogger.of(ReplicaPurges.class);
   private static final long MAX_INTERVAL_MS = 60_000;
   private static final int RECLAIMS_PER_INTERVAL = 6;
   private static final long ENTRY_TIMEOUT_MS = 1_000;

@@ -73,8 +73,8 @@ import picocli.CommandLine.ParseResult;
       "'borough --version' prints the version, and on a second line the highest feature level that it supports.",
       "A flag that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT.",
       "Every option of a node has a variable too: raft.auditMs is BOROUGH_RAFT_AUDIT_MS.",
-      "But --retry, --drop, --remove, --backup, --of-cluster, --at, --before, --since, --until, --of-key, --contains,"
-          + " the --from of export and the flags specific to steps and task-limits have no variable."
+      "But --retry, --drop, --remove, --cancel, --backup, --of-cluster, --at, --before, --since, --until, --of-key,"
+          + " --contains, the --from of export and the flags specific to steps and task-limits have no variable."
     })
 public final class BoroughCommand implements Supplier<Console> {
   private final Console console;

@@ -25,8 +25,7 @@ class RiskyVariablesTest {
   }
 
   @Test
-  void cancellingATaskByAVariableWarns() {
-    assertThat(err("BOROUGH_CANCEL", "tasks p")).contains("BOROUGH_CANCEL is deprecated", ACCEPTED);
-    assertThat(err("BOROUGH_CANCEL", "tasks p --cancel k")).doesNotContain("deprecated");
+  void noVariableCancelsATask() {
+    assertThat(err("BOROUGH_CANCEL", "tasks p")).contains("BOROUGH_CANCEL is ignored", ACCEPTED);
   }
 }

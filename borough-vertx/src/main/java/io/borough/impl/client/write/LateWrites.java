@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /** Logs the writes that arrive after their turn or transaction, whose exception often reaches nobody. Thread: any. */
 public final class LateWrites {
-  private static final EscapingLog LOG = new EscapingLog("io.borough.impl.client.partition.LateWrites");
+  private static final EscapingLog LOG = new EscapingLog(LateWrites.class);
   private static final LogLimiter LINES = new LogLimiter(30, Duration.ofMinutes(1));
 
   private LateWrites() {}

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  * <p>Only {@link #rewrite} fails for the disk's sake. Thread: any that may block; {@link #floor} does not block.
  */
 public final class FeedLog implements AutoCloseable {
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.storage.history.FeedLog");
+  private static final Logger LOG = EscapingLogger.of(FeedLog.class);
   /** How long nothing is written after the disk has refused. */
   static final long PAUSE_MS = 60_000;
   private static final String COPY = "rewritten.tmp"; // no segment's name, so an opening deletes it

@@ -27,7 +27,7 @@ public final class FeedLogs implements MetricSource {
   /** The most bytes of a window that a closed replica keeps. They bound the time of its close and its opening. */
   public static final long SAVED_BYTES = 16 << 20;
 
-  private static final Logger LOG = EscapingLogger.of("io.borough.verticles.storage.history.FeedLogs");
+  private static final Logger LOG = EscapingLogger.of(FeedLogs.class);
   private static final int SEGMENTS = 64; // so that an eviction takes little of the history
   private static final long MIN_SEGMENT_BYTES = 4 << 10;
   private static final long MAX_SEGMENT_BYTES = 16 << 20; // opening a replica reads one

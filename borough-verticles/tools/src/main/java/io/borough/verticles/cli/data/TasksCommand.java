@@ -13,9 +13,7 @@ import io.borough.verticles.cli.shell.TextTable;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Lists the durable tasks of a partition, or cancels one. */
 @Command(name = "tasks", description = {
@@ -32,18 +30,6 @@ public final class TasksCommand extends PartitionCommand {
   @Option(names = "--cancel", paramLabel = "KEY",
       description = "Cancels this task instead. No callback runs for its result.")
   private String cancel;
-
-  @Spec
-  private CommandSpec command;
-
-  @Override
-  protected boolean runWithoutNode() {
-    if (cancel != null && !command.commandLine().getParseResult().hasMatchedOption("--cancel")) {
-      console().warn("borough tasks", "BOROUGH_CANCEL is deprecated, and makes this command cancel the task " + cancel
-          + "; give --cancel, or unset the variable for a list");
-    }
-    return false;
-  }
 
   @Override
   protected int run(GatewayClient gateway) throws IOException, CommandException {

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
  *
  * <p>Flags without a value, such as {@code --yes}, have no variable: what confirms a step must be typed for that step.
  * Nor have those that turn a list into a write, that choose a backup, a time or writes, or that turn an export
- * of the present into one of the past. {@code --cancel} keeps its variable, because a release has it.
+ * of the present into one of the past.
  *
  * @param environment the environment variables
  */
@@ -57,8 +57,8 @@ public record EnvironmentDefaults(Map<String, String> environment) implements ID
   private static boolean hasVariable(OptionSpec option) {
     String flag = option.longestName();
     return option.arity().max() > 0
-        && !Set.of("--retry", "--drop", "--remove", "--backup", "--of-cluster", "--at", "--before", "--since",
-            "--until", "--settle", "--result", "--failure", "--state", "--running", "--of-key", "--contains")
+        && !Set.of("--retry", "--drop", "--remove", "--cancel", "--backup", "--of-cluster", "--at", "--before",
+            "--since", "--until", "--settle", "--result", "--failure", "--state", "--running", "--of-key", "--contains")
             .contains(flag)
         && !(flag.equals("--rate") && option.command().name().equals("task-limits"))
         && !(flag.equals("--from") && option.command().name().equals("export"));

@@ -1,27 +1,47 @@
 package io.borough.verticles.cli.node;
 
+import io.borough.Admin;
 import io.borough.Borough;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
+import io.borough.Cron;
+import io.borough.Exchange;
+import io.borough.ExposedAddress;
+import io.borough.Interceptor;
+import io.borough.Invocation;
+import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.PartitionActor;
+import io.borough.PartitionSender;
 import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.StateDeclaration;
 import io.borough.Subscription;
 import io.borough.Task;
 import io.borough.Turn;
+import io.borough.TypedChangeStream;
+import io.borough.View;
+import io.borough.ViewFunction;
 import io.borough.error.ErrorCode;
+import io.borough.info.Health;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
+import io.borough.info.ViewInfo;
+import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -164,5 +184,97 @@ final class FakeNode implements Borough {
   @Override
   public Borough exceptionHandler(Handler<Throwable> handler) {
     return this;
+  }
+
+  @Override
+  public ChangeStream changes(String prefix, ChangeOptions options) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <K, V> TypedChangeStream<K, V> changes(String prefix, StateDeclaration<K, V> state, ChangeOptions options) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<List<OutboxSummary>> outboxes(String prefix, String after, int limit) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<List<OutboxSummary>> outboxesNeedingAttention(String prefix, String after, int limit) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Borough task(String name, TaskOptions options, Function<Task, Future<Payload>> function) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <T> Borough tasks(Class<T> tasks, Function<Task, ? extends T> implementation, TaskOptions options,
+      Map<String, TaskOptions> byMethod) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Borough schedule(String name, Cron cron, TaskOptions options, Function<Task, ? extends Future<?>> function) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <S, T> WriteStream<T> sink(Class<S> service, String partition, RequestOptions options,
+      BiConsumer<S, List<T>> call) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <I, A> Exchange<I, A> exchange(String partition, Class<I> items, Class<A> answers, RequestOptions options) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<ExposedAddress> expose(String address, String pattern, BusOptions options) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <T> PartitionSender<T> sender(String partition, RequestOptions options) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Borough interceptOutgoing(Interceptor<Invocation> interceptor) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Borough interceptIncoming(Interceptor<? super Invocation.Incoming> interceptor) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public View view(String name, int version, String partitions, ViewFunction function) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public View view(String name) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<List<ViewInfo>> views() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Admin admin() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Future<Health> readiness() {
+    throw new UnsupportedOperationException();
   }
 }
