@@ -290,16 +290,20 @@ final class OpenPipeline {
     assert call.audit().proposes(data != null);
     writes++;
     for (Mutation change : command.mutations()) {
-      if (change instanceof Mutation.SetTimer set) {
-        changedTimers.add(set.id());
-        otherBytes += set.timer().length();
-      } else if (change instanceof Mutation.RemoveTimer remove) {
-        changedTimers.add(remove.id());
-      } else if (change instanceof OutboxChange.Send send) {
-        otherBytes += send.message().length();
-      } else if (change instanceof TaskChange task) {
-        changedTasks.add(task.key());
-        otherBytes += task.roughBytes();
+      switch (change) {
+        case Mutation.SetTimer set -> {
+          changedTimers.add(set.id());
+          otherBytes += set.timer().length();
+        }
+        case Mutation.RemoveTimer remove -> changedTimers.add(remove.id());
+        case OutboxChange.Send send -> otherBytes += send.message().length();
+        case TaskChange task -> {
+          changedTasks.add(task.key());
+          otherBytes += task.roughBytes();
+        }
+        case Mutation.Put _, Mutation.PutExpiring _, Mutation.PutAnchor _, Mutation.PutUntil _, Mutation.Delete _,
+            Mutation.Clear _, Mutation.StoreReply _, Mutation.Drop _, Mutation.Erase _, Mutation.Purge _,
+            OutboxChange _ -> { }
       }
     }
     if (data != null && nextMs != 0) { // otherwise no turn reads them
@@ -425,9 +429,14 @@ final class OpenPipeline {
 
   /** Returns whether a change puts or deletes a key of which the pending writes say nothing. */
   private boolean isHidden(Mutation change) {
-    return change instanceof Mutation.Put put && !pending.decides(put.key())
-        || change instanceof Mutation.PutExpiring expiring && !pending.decides(expiring.key())
-        || change instanceof Mutation.Delete delete && !pending.decides(delete.key());
+    return switch (change) {
+      case Mutation.Put put -> !pending.decides(put.key());
+      case Mutation.PutExpiring expiring -> !pending.decides(expiring.key());
+      case Mutation.Delete delete -> !pending.decides(delete.key());
+      case Mutation.PutAnchor _, Mutation.PutUntil _, Mutation.Clear _, Mutation.Drop _, Mutation.Erase _,
+          Mutation.Purge _, Mutation.StoreReply _, Mutation.SetTimer _, Mutation.RemoveTimer _, OutboxChange _,
+          TaskChange _ -> false;
+    };
   }
 
   private boolean noteRelease() {

@@ -206,38 +206,42 @@ public final class PlacementVerticle extends VerticleBase {
   }
 
   private void begin(RingShard row, ReconcileAction step) {
-    if (step instanceof ReconcileAction.Open open) {
-      begin(row, "opening", open(row, open.initialPeers())
+    switch (step) {
+      case ReconcileAction.Open open -> begin(row, "opening", open(row, open.initialPeers())
           .onSuccess(opened -> openFailures.opened(row.shard()))
           .onFailure(cause -> openFailed(row, Failures.of(cause))));
-    } else if (moveFailures.isGivenUp(row) && needsNewNode(row, step)) {
-      giveUp(row, step);
-    } else if (step instanceof ReconcileAction.Add add) {
-      begin(row, "adding " + add.target().nodeId(), add(row, add)
+      case ReconcileAction _ when moveFailures.isGivenUp(row) && needsNewNode(row, step) -> giveUp(row, step);
+      case ReconcileAction.Add add -> begin(row, "adding " + add.target().nodeId(), add(row, add)
           .onSuccess(added -> moveFailures.succeeded(row))
           .onFailure(cause -> moveFailures.failed(row, Failures.of(cause))));
-    } else if (step instanceof ReconcileAction.Remove remove) {
-      begin(row, "removing " + remove.nodeId(), remove(row, remove));
-    } else if (step instanceof ReconcileAction.Delete delete) {
-      begin(row, "deleting the removed replica", delete(delete.tombstone())
+      case ReconcileAction.Remove remove -> begin(row, "removing " + remove.nodeId(), remove(row, remove));
+      case ReconcileAction.Delete delete -> begin(row, "deleting the removed replica", delete(delete.tombstone())
           .recover(cause -> openIfVoter(row).transform(opened -> Future.failedFuture(cause))));
-    } else if (step instanceof ReconcileAction.Discard discard) {
-      begin(row, "discarding an empty replica", messenger.<Ack>request(
+      case ReconcileAction.Discard discard -> begin(row, "discarding an empty replica", messenger.<Ack>request(
           messenger.busId(), new CloseGroup(discard.groupId()), OPEN_TIMEOUT_MS));
-    } else if (step instanceof ReconcileAction.Report report) {
-      begin(row, "reporting " + report.replicas(), report(row, report.replicas(), false));
-    } else if (step instanceof ReconcileAction.HandOver handOver) {
-      RingNode target = handOver.targets().get(ticker.environment().random().nextInt(handOver.targets().size()));
-      boolean harms = row.move() == null && replicas.hasOlderActors(target.nodeId()); // only a move cannot wait
-      if (!harms && transferBackoff.begin(target.nodeId(), ticker.nanos())) {
-        begin(row, "transferring the leadership to " + target.nodeId(), handOver(row, target, handOver.commitIndex()));
-      }
+      case ReconcileAction.Report report ->
+          begin(row, "reporting " + report.replicas(), report(row, report.replicas(), false));
+      case ReconcileAction.HandOver handOver -> beginHandOver(row, handOver);
+      case ReconcileAction.None _ -> { }
+    }
+  }
+
+  private void beginHandOver(RingShard row, ReconcileAction.HandOver handOver) {
+    RingNode target = handOver.targets().get(ticker.environment().random().nextInt(handOver.targets().size()));
+    boolean harms = row.move() == null && replicas.hasOlderActors(target.nodeId()); // only a move cannot wait
+    if (!harms && transferBackoff.begin(target.nodeId(), ticker.nanos())) {
+      begin(row, "transferring the leadership to " + target.nodeId(), handOver(row, target, handOver.commitIndex()));
     }
   }
 
   private static boolean needsNewNode(RingShard row, ReconcileAction step) {
-    return step instanceof ReconcileAction.Add || step instanceof ReconcileAction.HandOver && row.move() != null
-        || step instanceof ReconcileAction.Remove remove && remove.expected().contains(row.move().add());
+    return switch (step) {
+      case ReconcileAction.Add _ -> true;
+      case ReconcileAction.HandOver _ -> row.move() != null;
+      case ReconcileAction.Remove remove -> remove.expected().contains(row.move().add());
+      case ReconcileAction.None _, ReconcileAction.Open _, ReconcileAction.Report _, ReconcileAction.Delete _,
+          ReconcileAction.Discard _ -> false;
+    };
   }
 
   /**

@@ -60,27 +60,21 @@ public final class SchemaJson {
 
   /** Returns a text or a JSON object. */
   private static Object json(Shape shape) {
-    if (shape instanceof Simple simple) {
-      return simple.name();
-    } else if (shape instanceof Ref ref) {
-      return REF + ref.name();
-    } else if (shape instanceof Container container) {
-      return JsonObject.of(container.kind(), json(container.item()));
-    } else if (shape instanceof MapOf map) {
-      return JsonObject.of("keys", json(map.keys()), "values", json(map.values()));
-    } else if (shape instanceof Tuple tuple) {
-      return JsonObject.of("components", array(tuple.components(), SchemaJson::json),
+    return switch (shape) {
+      case Simple simple -> simple.name();
+      case Ref ref -> REF + ref.name();
+      case Container container -> JsonObject.of(container.kind(), json(container.item()));
+      case MapOf map -> JsonObject.of("keys", json(map.keys()), "values", json(map.values()));
+      case Tuple tuple -> JsonObject.of("components", array(tuple.components(), SchemaJson::json),
           "names", array(tuple.names(), name -> name));
-    } else if (shape instanceof Cases cases) {
-      return JsonObject.of("mark", cases.discriminator(), "cases", object(cases.cases(), SchemaJson::json));
-    } else if (shape instanceof Constants constants) {
-      return withoutEmptyParts(
+      case Cases cases ->
+          JsonObject.of("mark", cases.discriminator(), "cases", object(cases.cases(), SchemaJson::json));
+      case Constants constants -> withoutEmptyParts(
           JsonObject.of("constants", array(constants.names()), "aliases", array(constants.aliases())));
-    }
-    Fields fields = (Fields) shape;
-    return withoutEmptyParts(JsonObject.of("fields", object(fields.fields(), SchemaJson::json),
-        "aliases", object(fields.aliases(), name -> name), "required", array(fields.required()),
-        "ignored", array(fields.ignored())));
+      case Fields fields -> withoutEmptyParts(JsonObject.of("fields", object(fields.fields(), SchemaJson::json),
+          "aliases", object(fields.aliases(), name -> name), "required", array(fields.required()),
+          "ignored", array(fields.ignored())));
+    };
   }
 
   /** Keeps the first part, which tells what the object is. */

@@ -86,30 +86,21 @@ final class CommandCodec {
 
   /** Returns how many bytes {@link #write} puts behind the kind. For messages and tasks that is an estimate. */
   private static long fieldBytes(Mutation mutation) {
-    if (mutation instanceof Mutation.Put put) {
-      return sized(put.key()) + sized(put.value());
-    } else if (mutation instanceof Mutation.PutExpiring put) {
-      return sized(put.key()) + sized(put.value()) + Long.BYTES;
-    } else if (mutation instanceof Mutation.PutAnchor put) {
-      return sized(put.key()) + sized(put.value()) + Long.BYTES;
-    } else if (mutation instanceof Mutation.StoreReply stored) {
-      return sized(stored.requestId()) + sized(stored.reply()) + Long.BYTES + (stored.isInSession() ? Long.BYTES : 0);
-    } else if (mutation instanceof Mutation.SetTimer set) {
-      return sized(set.id()) + sized(set.timer()) + Long.BYTES;
-    } else if (mutation instanceof Mutation.RemoveTimer remove) {
-      return sized(remove.id()) + Long.BYTES;
-    } else if (mutation instanceof Mutation.Delete delete) {
-      return sized(delete.key());
-    } else if (mutation instanceof Mutation.Clear clear) {
-      return sized(clear.from()) + (clear.to() == null ? Integer.BYTES : sized(clear.to()));
-    } else if (mutation instanceof OutboxChange change) {
-      return 2 * Integer.BYTES + change.roughBytes();
-    } else if (mutation instanceof TaskChange change) {
-      return 2 * Integer.BYTES + change.roughBytes();
-    } else if (mutation instanceof Mutation.PutUntil put) {
-      return sized(put.key()) + sized(put.value()) + Long.BYTES + Byte.BYTES;
-    }
-    return 0; // a drop, an erasure and a purge have no fields
+    return switch (mutation) {
+      case Mutation.Put put -> sized(put.key()) + sized(put.value());
+      case Mutation.PutExpiring put -> sized(put.key()) + sized(put.value()) + Long.BYTES;
+      case Mutation.PutAnchor put -> sized(put.key()) + sized(put.value()) + Long.BYTES;
+      case Mutation.StoreReply stored ->
+          sized(stored.requestId()) + sized(stored.reply()) + Long.BYTES + (stored.isInSession() ? Long.BYTES : 0);
+      case Mutation.SetTimer set -> sized(set.id()) + sized(set.timer()) + Long.BYTES;
+      case Mutation.RemoveTimer remove -> sized(remove.id()) + Long.BYTES;
+      case Mutation.Drop _, Mutation.Erase _, Mutation.Purge _ -> 0;
+      case Mutation.Delete delete -> sized(delete.key());
+      case Mutation.Clear clear -> sized(clear.from()) + (clear.to() == null ? Integer.BYTES : sized(clear.to()));
+      case OutboxChange change -> 2 * Integer.BYTES + change.roughBytes();
+      case TaskChange change -> 2 * Integer.BYTES + change.roughBytes();
+      case Mutation.PutUntil put -> sized(put.key()) + sized(put.value()) + Long.BYTES + Byte.BYTES;
+    };
   }
 
   private static long sized(Buffer field) {
@@ -118,38 +109,29 @@ final class CommandCodec {
 
   /** Appends a mutation's kind and fields. */
   static void write(WireWriter wire, Mutation mutation) {
-    if (mutation instanceof Mutation.Put put) {
-      wire.int8(PUT).bytes(put.key()).bytes(put.value());
-    } else if (mutation instanceof Mutation.PutExpiring put) {
-      wire.int8(PUT_EXPIRING).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
-    } else if (mutation instanceof Mutation.PutAnchor put) {
-      wire.int8(PUT_ANCHOR).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
-    } else if (mutation instanceof Mutation.StoreReply stored) {
-      wire.int8(stored.isInSession() ? SESSION_REPLY : STORE_REPLY);
-      wire.bytes(stored.requestId()).bytes(stored.reply()).int64(stored.keepMs());
-      if (stored.isInSession()) {
-        wire.int64(stored.firstOpen());
+    switch (mutation) {
+      case Mutation.Put put -> wire.int8(PUT).bytes(put.key()).bytes(put.value());
+      case Mutation.PutExpiring put -> wire.int8(PUT_EXPIRING).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
+      case Mutation.PutAnchor put -> wire.int8(PUT_ANCHOR).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
+      case Mutation.StoreReply stored -> {
+        wire.int8(stored.isInSession() ? SESSION_REPLY : STORE_REPLY);
+        wire.bytes(stored.requestId()).bytes(stored.reply()).int64(stored.keepMs());
+        if (stored.isInSession()) {
+          wire.int64(stored.firstOpen());
+        }
       }
-    } else if (mutation instanceof Mutation.SetTimer set) {
-      wire.int8(set.byCron() ? SET_CRON : SET_TIMER).bytes(set.id()).bytes(set.timer()).int64(set.atMs());
-    } else if (mutation instanceof Mutation.RemoveTimer remove) {
-      wire.int8(REMOVE_TIMER).bytes(remove.id()).int64(remove.atMs());
-    } else if (mutation instanceof Mutation.Drop) {
-      wire.int8(DROP);
-    } else if (mutation instanceof Mutation.Erase) {
-      wire.int8(ERASE);
-    } else if (mutation instanceof Mutation.Purge) {
-      wire.int8(PURGE);
-    } else if (mutation instanceof Mutation.Delete delete) {
-      wire.int8(DELETE).bytes(delete.key());
-    } else if (mutation instanceof Mutation.Clear clear) {
-      wire.int8(CLEAR).bytes(clear.from()).nullableBytes(clear.to());
-    } else if (mutation instanceof OutboxChange change) {
-      change.writeTo(wire);
-    } else if (mutation instanceof TaskChange change) {
-      change.writeTo(wire);
-    } else if (mutation instanceof Mutation.PutUntil put) {
-      wire.int8(PUT_UNTIL).bytes(put.key()).bytes(put.value()).int64(put.expiresMs()).bool(put.isAnchor());
+      case Mutation.SetTimer set ->
+          wire.int8(set.byCron() ? SET_CRON : SET_TIMER).bytes(set.id()).bytes(set.timer()).int64(set.atMs());
+      case Mutation.RemoveTimer remove -> wire.int8(REMOVE_TIMER).bytes(remove.id()).int64(remove.atMs());
+      case Mutation.Drop _ -> wire.int8(DROP);
+      case Mutation.Erase _ -> wire.int8(ERASE);
+      case Mutation.Purge _ -> wire.int8(PURGE);
+      case Mutation.Delete delete -> wire.int8(DELETE).bytes(delete.key());
+      case Mutation.Clear clear -> wire.int8(CLEAR).bytes(clear.from()).nullableBytes(clear.to());
+      case OutboxChange change -> change.writeTo(wire);
+      case TaskChange change -> change.writeTo(wire);
+      case Mutation.PutUntil put ->
+          wire.int8(PUT_UNTIL).bytes(put.key()).bytes(put.value()).int64(put.expiresMs()).bool(put.isAnchor());
     }
   }
 

@@ -52,7 +52,11 @@ public sealed interface OutboxChange extends Command.Mutation {
 
   /** Returns whether the change may give a message its number. */
   default boolean numbersMessage() {
-    return this instanceof Send || this instanceof Release || this instanceof EndDeadLetter end && end.retry();
+    return switch (this) {
+      case Send _, Release _ -> true;
+      case EndDeadLetter end -> end.retry();
+      case RemoveArrived _, SetAside _, SetMark _, NoteFailure _, AddDeadLetter _ -> false;
+    };
   }
 
   /** Returns whether mutations of a kind are changes of this type. */

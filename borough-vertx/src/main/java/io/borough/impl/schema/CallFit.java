@@ -11,6 +11,7 @@ import io.borough.impl.schema.Shape.Constants;
 import io.borough.impl.schema.Shape.Container;
 import io.borough.impl.schema.Shape.Fields;
 import io.borough.impl.schema.Shape.MapOf;
+import io.borough.impl.schema.Shape.Ref;
 import io.borough.impl.schema.Shape.Simple;
 import io.borough.impl.schema.Shape.Tuple;
 import io.vertx.core.buffer.Buffer;
@@ -74,25 +75,26 @@ public final class CallFit {
 
   private boolean fits(Shape given, JsonNode value, JsonNode parent) {
     Shape shape = schema.resolve(given);
-    if (shape instanceof Simple simple) {
-      return value.isNull() ? !PRIMITIVES.contains(simple.name()) : fitsSimple(simple.name(), value);
-    } else if (value.isNull()) {
-      return true;
-    } else if (shape instanceof Constants constants) {
-      return constants.names().contains(value.asText()) || constants.aliases().contains(value.asText())
-          || constants.names().stream().anyMatch(name -> name.endsWith(" as " + value.asText()));
-    } else if (shape instanceof Container items) {
-      return value.isArray() && IntStream.range(0, value.size()).allMatch(i -> fits(items.item(), value.get(i), value));
-    } else if (shape instanceof MapOf map) {
-      return value.isObject() && value.properties().stream().allMatch(each ->
-          fits(map.keys(), new TextNode(each.getKey()), value) && fits(map.values(), each.getValue(), value));
-    } else if (shape instanceof Fields fields) {
-      return value.isObject() && fitsFields(fields, value);
-    } else if (shape instanceof Tuple tuple) {
-      return fitsEach(tuple.components(), value);
+    if (value.isNull()) {
+      return !(shape instanceof Simple simple && PRIMITIVES.contains(simple.name()));
     }
-    Subtype subtype = subtypeOf((Cases) shape, value, parent);
-    return subtype.shape() != null && fits(subtype.shape(), subtype.content(), subtype.content());
+    return switch (shape) {
+      case Simple simple -> fitsSimple(simple.name(), value);
+      case Constants constants -> constants.names().contains(value.asText())
+          || constants.aliases().contains(value.asText())
+          || constants.names().stream().anyMatch(name -> name.endsWith(" as " + value.asText()));
+      case Container items ->
+          value.isArray() && IntStream.range(0, value.size()).allMatch(i -> fits(items.item(), value.get(i), value));
+      case MapOf map -> value.isObject() && value.properties().stream().allMatch(each ->
+          fits(map.keys(), new TextNode(each.getKey()), value) && fits(map.values(), each.getValue(), value));
+      case Fields fields -> value.isObject() && fitsFields(fields, value);
+      case Tuple tuple -> fitsEach(tuple.components(), value);
+      case Cases cases -> {
+        Subtype subtype = subtypeOf(cases, value, parent);
+        yield subtype.shape() != null && fits(subtype.shape(), subtype.content(), subtype.content());
+      }
+      case Ref ref -> throw new IllegalStateException("the type " + ref.name() + " is not resolved");
+    };
   }
 
   private boolean fitsFields(Fields shape, JsonNode object) {

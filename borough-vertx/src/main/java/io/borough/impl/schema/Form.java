@@ -1,6 +1,7 @@
 package io.borough.impl.schema;
 
 import io.borough.impl.schema.Shape.Cases;
+import io.borough.impl.schema.Shape.Constants;
 import io.borough.impl.schema.Shape.Container;
 import io.borough.impl.schema.Shape.Fields;
 import io.borough.impl.schema.Shape.MapOf;
@@ -47,15 +48,13 @@ record Form(ActorSchema schema, Shape shape) {
   }
 
   private static Collection<Shape> partsOf(Shape shape) {
-    if (shape instanceof Fields fields) {
-      return fields.fields().values();
-    } else if (shape instanceof Cases cases) {
-      return cases.cases().values();
-    } else if (shape instanceof Tuple tuple) {
-      return tuple.components();
-    } else if (shape instanceof MapOf map) {
-      return List.of(map.keys(), map.values());
-    }
-    return shape instanceof Container container ? List.of(container.item()) : List.of();
+    return switch (shape) {
+      case Fields fields -> fields.fields().values();
+      case Cases cases -> cases.cases().values();
+      case Tuple tuple -> tuple.components();
+      case MapOf map -> List.of(map.keys(), map.values());
+      case Container container -> List.of(container.item());
+      case Simple _, Constants _, Ref _ -> List.of();
+    };
   }
 }

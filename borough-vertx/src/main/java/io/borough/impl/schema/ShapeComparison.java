@@ -310,14 +310,15 @@ public final class ShapeComparison {
   }
 
   private static String describe(Shape shape) {
-    if (shape instanceof Simple simple) {
-      return shape.equals(Shape.CUSTOM) ? "a custom format" : simple.name();
-    } else if (shape instanceof Container container) {
-      return is(shape, Container.ORDERED) ? describe(container.item()) + " without JSON" : "a " + container.kind();
-    } else if (shape instanceof Cases cases) {
-      return "subtypes named by " + cases.discriminator();
-    }
-    return shape instanceof MapOf ? "a map" : shape instanceof Constants ? "an enum"
-        : shape instanceof Tuple tuple ? "the components " + tuple.names() : "an object";
+    return switch (shape) {
+      case Simple simple -> shape.equals(Shape.CUSTOM) ? "a custom format" : simple.name();
+      case Container container ->
+          is(shape, Container.ORDERED) ? describe(container.item()) + " without JSON" : "a " + container.kind();
+      case Cases cases -> "subtypes named by " + cases.discriminator();
+      case MapOf _ -> "a map";
+      case Constants _ -> "an enum";
+      case Tuple tuple -> "the components " + tuple.names();
+      case Fields _, Ref _ -> "an object";
+    };
   }
 }

@@ -3,6 +3,8 @@ package io.borough.verticles.actor.data;
 import io.borough.KeyRange;
 import io.borough.impl.client.sweep.StoredVersion;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.TaskChange;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
@@ -37,13 +39,15 @@ final class VersionStamp {
   Buffer after(List<Mutation> mutations) {
     boolean needed = stored;
     for (Mutation mutation : mutations) {
-      if (mutation instanceof Mutation.Put || mutation instanceof Mutation.PutExpiring) {
-        needed = true;
-      } else if (mutation instanceof Mutation.Delete delete) {
-        stored &= !delete.key().equals(StoredVersion.KEY);
-      } else if (mutation instanceof Mutation.Clear clear) {
-        stored &= !KeyRange.all().gte(clear.from()).lt(clear.to()).contains(StoredVersion.KEY);
-        needed &= clear.from().length() > 0 || clear.to() != null;
+      switch (mutation) {
+        case Mutation.Put _, Mutation.PutExpiring _ -> needed = true;
+        case Mutation.Delete delete -> stored &= !delete.key().equals(StoredVersion.KEY);
+        case Mutation.Clear clear -> {
+          stored &= !KeyRange.all().gte(clear.from()).lt(clear.to()).contains(StoredVersion.KEY);
+          needed &= clear.from().length() > 0 || clear.to() != null;
+        }
+        case Mutation.PutAnchor _, Mutation.PutUntil _, Mutation.Drop _, Mutation.Erase _, Mutation.Purge _,
+            Mutation.StoreReply _, Mutation.SetTimer _, Mutation.RemoveTimer _, OutboxChange _, TaskChange _ -> { }
       }
     }
     if (stored || !needed) {

@@ -74,13 +74,13 @@ public final class OutboxApplier {
 
   /** Returns the status of a command of a partition whose condition does not hold, or null when it holds. */
   public Status refusal(byte[] partition, OutboxCondition condition) throws RocksDBException {
-    if (condition instanceof OutboxCondition.MarkIs mark) {
-      return markOf(partition, mark.sender()) == mark.number() ? null : Status.REFUSED;
-    } else if (condition instanceof OutboxCondition.HoldsAtMost most) {
-      return OutboxLayout.numberOf(get(OutboxLayout.count(partition))) <= most.messages() ? null : Status.OUTBOX_FULL;
-    }
-    long number = ((OutboxCondition.HasDeadLetter) condition).number();
-    return get(OutboxLayout.deadLetter(partition, number)) != null ? null : Status.REFUSED;
+    return switch (condition) {
+      case OutboxCondition.MarkIs mark -> markOf(partition, mark.sender()) == mark.number() ? null : Status.REFUSED;
+      case OutboxCondition.HoldsAtMost most ->
+          OutboxLayout.numberOf(get(OutboxLayout.count(partition))) <= most.messages() ? null : Status.OUTBOX_FULL;
+      case OutboxCondition.HasDeadLetter letter ->
+          get(OutboxLayout.deadLetter(partition, letter.number())) != null ? null : Status.REFUSED;
+    };
   }
 
   /**
@@ -110,22 +110,15 @@ public final class OutboxApplier {
     place = ofCommand == revision ? place : 0;
     prefix = partition;
     revision = ofCommand;
-    if (change instanceof OutboxChange.Send send) {
-      send(send);
-    } else if (change instanceof OutboxChange.SetMark mark) {
-      setMark(mark.sender(), mark.number());
-    } else if (change instanceof OutboxChange.RemoveArrived arrived) {
-      removeArrived(arrived);
-    } else if (change instanceof OutboxChange.SetAside aside) {
-      setAside(aside);
-    } else if (change instanceof OutboxChange.NoteFailure failure) {
-      noteFailure(failure);
-    } else if (change instanceof OutboxChange.Release release) {
-      release(release);
-    } else if (change instanceof OutboxChange.AddDeadLetter letter) {
-      addDeadLetter(letter);
-    } else {
-      endDeadLetter((OutboxChange.EndDeadLetter) change);
+    switch (change) {
+      case OutboxChange.Send send -> send(send);
+      case OutboxChange.SetMark mark -> setMark(mark.sender(), mark.number());
+      case OutboxChange.RemoveArrived arrived -> removeArrived(arrived);
+      case OutboxChange.SetAside aside -> setAside(aside);
+      case OutboxChange.NoteFailure failure -> noteFailure(failure);
+      case OutboxChange.Release release -> release(release);
+      case OutboxChange.AddDeadLetter letter -> addDeadLetter(letter);
+      case OutboxChange.EndDeadLetter end -> endDeadLetter(end);
     }
     assert checkBalance();
   }

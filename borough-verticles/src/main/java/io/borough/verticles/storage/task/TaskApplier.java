@@ -75,16 +75,21 @@ public final class TaskApplier {
 
   /** Returns the status of a command of a partition whose condition does not hold, or null when it holds. */
   public CommandResult.Status refusal(byte[] partition, TaskCondition condition) throws RocksDBException {
-    if (condition instanceof TaskCondition.IsStarted started) {
-      StoredTask task = find(TaskLayout.task(partition, started.key()));
-      return task != null && task.started() == started.started() ? null : CommandResult.Status.REFUSED;
-    }
-    TaskCondition.Fit fit = (TaskCondition.Fit) condition;
+    return switch (condition) {
+      case TaskCondition.IsStarted started -> {
+        StoredTask task = find(TaskLayout.task(partition, started.key()));
+        yield task != null && task.started() == started.started() ? null : CommandResult.Status.REFUSED;
+      }
+      case TaskCondition.Fit fit -> fits(partition, fit) ? null : CommandResult.Status.TASKS_FULL;
+    };
+  }
+
+  private boolean fits(byte[] partition, TaskCondition.Fit fit) throws RocksDBException {
     long others = OutboxLayout.numberOf(get(TaskLayout.count(partition)));
     for (int i = 0; i < fit.changed().size() && others > fit.others(); i++) {
       others -= get(TaskLayout.task(partition, fit.changed().get(i))) == null ? 0 : 1;
     }
-    return others <= fit.others() ? null : CommandResult.Status.TASKS_FULL;
+    return others <= fit.others();
   }
 
   /** Applies a change of the command that has this partition's prefix and this revision. */
@@ -92,32 +97,38 @@ public final class TaskApplier {
     begin(partition, ofCommand);
     byte[] key = TaskLayout.task(prefix, change.key());
     StoredTask task = find(key);
-    if (change instanceof TaskChange.Start start) {
-      TaskPosition position = nextPosition(0);
-      StoredTask next = new StoredTask(KeyLayout.partition(prefix), start.key(), start.name(), position.number(),
-          timersMs, false, 0, null, position, start.cause());
-      startedBytes += next.heapBytes() + start.input().length();
-      if (startedBytes <= Probes.limit("the bytes of an entry's reported tasks", MAX_STARTED_BYTES, 1_000)) {
-        started.put(position, new DueTask(next, start.input()));
+    switch (change) {
+      case TaskChange.Start start -> start(key, task, start);
+      case TaskChange.Cancel _ -> {
+        if (task != null) {
+          replace(key, task, null);
+        }
       }
-      replace(key, task, next);
-      write(TaskLayout.content(key), TaskLayout.contentValue(revision, start.input()), task == null);
-    } else if (task != null) {
-      change(key, task, change);
+      case TaskChange.StoreOutcome stored -> {
+        if (task != null && stored.started() == task.started() && !task.ended()) {
+          replace(key, task, moved(task, true, 0, null, 0));
+          records.set(TaskLayout.content(key), TaskLayout.contentValue(revision, stored.outcome()));
+        }
+      }
+      case TaskChange.NoteFailure failure -> {
+        if (task != null && failure.started() == task.started() && failure.ended() == task.ended()
+            && failure.failures() > task.failures()) {
+          replace(key, task, moved(task, task.ended(), failure.failures(), failure.text(), failure.pauseMs()));
+        }
+      }
     }
   }
 
-  private void change(byte[] key, StoredTask task, TaskChange change) throws RocksDBException {
-    if (change instanceof TaskChange.Cancel) {
-      replace(key, task, null);
-    } else if (change instanceof TaskChange.StoreOutcome stored && stored.started() == task.started()
-        && !task.ended()) {
-      replace(key, task, moved(task, true, 0, null, 0));
-      records.set(TaskLayout.content(key), TaskLayout.contentValue(revision, stored.outcome()));
-    } else if (change instanceof TaskChange.NoteFailure failure && failure.started() == task.started()
-        && failure.ended() == task.ended() && failure.failures() > task.failures()) {
-      replace(key, task, moved(task, task.ended(), failure.failures(), failure.text(), failure.pauseMs()));
+  private void start(byte[] key, StoredTask task, TaskChange.Start start) throws RocksDBException {
+    TaskPosition position = nextPosition(0);
+    StoredTask next = new StoredTask(KeyLayout.partition(prefix), start.key(), start.name(), position.number(),
+        timersMs, false, 0, null, position, start.cause());
+    startedBytes += next.heapBytes() + start.input().length();
+    if (startedBytes <= Probes.limit("the bytes of an entry's reported tasks", MAX_STARTED_BYTES, 1_000)) {
+      started.put(position, new DueTask(next, start.input()));
     }
+    replace(key, task, next);
+    write(TaskLayout.content(key), TaskLayout.contentValue(revision, start.input()), task == null);
   }
 
   /** Removes the tasks of a partition that the command with this revision drops. */

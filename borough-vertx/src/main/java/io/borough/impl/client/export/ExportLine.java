@@ -24,21 +24,31 @@ public sealed interface ExportLine {
   int TASKS_VERSION = 3;
 
   /** The order of the lines behind the header. */
-  Comparator<ExportLine> ORDER = Comparator
-      .<ExportLine>comparingInt(
-          line -> line instanceof End ? 2 : line instanceof Timer ? 1 : line instanceof Task ? -1 : 0)
+  Comparator<ExportLine> ORDER = Comparator.comparingInt(ExportLine::sectionOf)
       .thenComparing(line -> line.key().getBytes(), Arrays::compareUnsigned);
 
   /** The names of the kinds of a timer's body, at the numbers that {@link io.borough.codec.BodyCodec} gives them. */
   List<String> BODY_KINDS = List.of("none", "bytes", "text", "object", "array", "typed");
 
   /** Returns the key of an entry, an anchor or a task, or the id of a timer; empty for other lines. */
-  default Buffer key() {
-    return Buffer.buffer(this instanceof Timer timer ? timer.id() : "");
+  Buffer key();
+
+  private static int sectionOf(ExportLine line) {
+    return switch (line) {
+      case Task _ -> -1;
+      case Header _, Entry _, Anchor _ -> 0;
+      case Timer _ -> 1;
+      case End _ -> 2;
+    };
   }
 
   /** The first line. */
   record Header(String partition, long omittedMessages, long omittedTasks) implements ExportLine {
+    @Override
+    public Buffer key() {
+      return Buffer.buffer();
+    }
+
     /** Returns the description of an export with this header. */
     public ExportInfo toInfo(long entries, long timers) {
       return new ExportInfo(partition, entries, timers, omittedMessages, omittedTasks);
@@ -77,6 +87,11 @@ public sealed interface ExportLine {
       this(id, dueMs, everyMs, payload, cron, dueMs, null);
     }
 
+    @Override
+    public Buffer key() {
+      return Buffer.buffer(id);
+    }
+
     /** Leaves out the timer's origin: a timer that a rewind brings back is new work, which needs new ids. */
     static Timer of(String id, long nextMs, Buffer stored) {
       StoredTimer timer = StoredTimer.of(stored);
@@ -90,5 +105,10 @@ public sealed interface ExportLine {
    *
    * @param count of the lines between the header and this one
    */
-  record End(long count) implements ExportLine {}
+  record End(long count) implements ExportLine {
+    @Override
+    public Buffer key() {
+      return Buffer.buffer();
+    }
+  }
 }

@@ -46,34 +46,39 @@ public final class ExportWriter {
   }
 
   static void append(Buffer out, ExportLine line, int version) {
-    if (line instanceof ExportLine.Entry entry) {
-      out.appendString("{\"type\":\"entry\"");
-      bytes(out, "key", entry.key());
-      bytes(out, "value", entry.value());
-      time(out, "expires", entry.expiresMs());
-    } else if (line instanceof ExportLine.Anchor anchor) {
-      out.appendString("{\"type\":\"lease\"");
-      bytes(out, "key", anchor.key());
-      time(out, "expires", anchor.expiresMs());
-    } else if (line instanceof ExportLine.Timer timer) {
-      timer(out.appendString("{\"type\":\"timer\""), timer);
-      if (version >= ExportLine.EXACT_VERSION && timer.stored() != null) {
-        time(out, "next", timer.nextMs());
-        bytes(out, "stored", timer.stored());
+    switch (line) {
+      case ExportLine.Entry entry -> {
+        out.appendString("{\"type\":\"entry\"");
+        bytes(out, "key", entry.key());
+        bytes(out, "value", entry.value());
+        time(out, "expires", entry.expiresMs());
       }
-    } else if (line instanceof ExportLine.Task task) {
-      out.appendString("{\"type\":\"task\"");
-      text(out, "key", task.key().toString());
-      text(out, "id", task.id());
-    } else if (line instanceof ExportLine.Header header) {
-      out.appendString("{\"type\":\"header\"");
-      text(out, "format", ExportLine.FORMAT);
-      number(out, "version", version);
-      text(out, "partition", header.partition());
-      number(out, "omittedMessages", header.omittedMessages());
-      number(out, "omittedTasks", header.omittedTasks());
-    } else if (line instanceof ExportLine.End end) {
-      number(out.appendString("{\"type\":\"end\""), "count", end.count());
+      case ExportLine.Anchor anchor -> {
+        out.appendString("{\"type\":\"lease\"");
+        bytes(out, "key", anchor.key());
+        time(out, "expires", anchor.expiresMs());
+      }
+      case ExportLine.Timer timer -> {
+        timer(out.appendString("{\"type\":\"timer\""), timer);
+        if (version >= ExportLine.EXACT_VERSION && timer.stored() != null) {
+          time(out, "next", timer.nextMs());
+          bytes(out, "stored", timer.stored());
+        }
+      }
+      case ExportLine.Task task -> {
+        out.appendString("{\"type\":\"task\"");
+        text(out, "key", task.key().toString());
+        text(out, "id", task.id());
+      }
+      case ExportLine.Header header -> {
+        out.appendString("{\"type\":\"header\"");
+        text(out, "format", ExportLine.FORMAT);
+        number(out, "version", version);
+        text(out, "partition", header.partition());
+        number(out, "omittedMessages", header.omittedMessages());
+        number(out, "omittedTasks", header.omittedTasks());
+      }
+      case ExportLine.End end -> number(out.appendString("{\"type\":\"end\""), "count", end.count());
     }
     out.appendString("}\n");
   }

@@ -126,31 +126,39 @@ final class ImportWrites {
       waiting.add(new Waiting(new Mutation.PutUntil(ended.key(), Buffer.buffer(), byLog(ended.expiresMs()), true),
           ended.key().length(), number - 1));
     }
-    if (line instanceof ExportLine.Entry entry) {
-      Mutation put = entry.expiresMs() == 0 ? new Mutation.Put(key, entry.value())
-          : new Mutation.PutUntil(key, entry.value(), byLog(entry.expiresMs()), false);
-      waiting.add(new Waiting(put, key.length() + entry.value().length(), number));
-    } else if (line instanceof ExportLine.Anchor anchor) {
-      openAnchors.push(anchor);
-    } else if (line instanceof ExportLine.Timer timer) {
-      if (timer.stored() != null) {
-        permit.run();
+    switch (line) {
+      case ExportLine.Entry entry -> {
+        Mutation put = entry.expiresMs() == 0 ? new Mutation.Put(key, entry.value())
+            : new Mutation.PutUntil(key, entry.value(), byLog(entry.expiresMs()), false);
+        waiting.add(new Waiting(put, key.length() + entry.value().length(), number));
       }
-      StoredTimer read = timer.stored() != null ? StoredTimer.of(timer.stored()).withoutOrigin()
-          : new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron());
-      Buffer counted = read.toBuffer();
-      Buffer stored = ++timers > StoredTimer.MAX_ORIGINS ? counted : read
-          .causedBy(() -> Cause.random(partition.environment().random()), partition.clusterWithCauses()).toBuffer();
-      boolean byCron = timer.cron() != null && permit == null; // which would continue the present timer
-      Mutation.SetTimer set = new Mutation.SetTimer(timer.key(), stored, timer.nextMs(), byCron);
-      Waiting next = new Waiting(set, set.id().length() + counted.length(), number);
-      if (timer.id().equals(ImportFlag.ID)) {
-        timerWithFlagsId = next;
-      } else {
-        waiting.add(next);
+      case ExportLine.Anchor anchor -> openAnchors.push(anchor);
+      case ExportLine.Timer timer -> addTimer(timer, number);
+      case ExportLine.End _ -> {
+        if (timerWithFlagsId != null) { // the last command alone may set it
+          waiting.add(timerWithFlagsId);
+        }
       }
-    } else if (line instanceof ExportLine.End && timerWithFlagsId != null) { // the last command alone may set it
-      waiting.add(timerWithFlagsId);
+      case ExportLine.Header _, ExportLine.Task _ -> { }
+    }
+  }
+
+  private void addTimer(ExportLine.Timer timer, long number) {
+    if (timer.stored() != null) {
+      permit.run();
+    }
+    StoredTimer read = timer.stored() != null ? StoredTimer.of(timer.stored()).withoutOrigin()
+        : new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron());
+    Buffer counted = read.toBuffer();
+    Buffer stored = ++timers > StoredTimer.MAX_ORIGINS ? counted : read
+        .causedBy(() -> Cause.random(partition.environment().random()), partition.clusterWithCauses()).toBuffer();
+    boolean byCron = timer.cron() != null && permit == null; // which would continue the present timer
+    Mutation.SetTimer set = new Mutation.SetTimer(timer.key(), stored, timer.nextMs(), byCron);
+    Waiting next = new Waiting(set, set.id().length() + counted.length(), number);
+    if (timer.id().equals(ImportFlag.ID)) {
+      timerWithFlagsId = next;
+    } else {
+      waiting.add(next);
     }
   }
 

@@ -134,32 +134,43 @@ public final class WriteEvents implements EncodedCommand.Visitor<RuntimeExceptio
 
   @Override
   public void outbox(OutboxChange change) {
-    if (change instanceof OutboxChange.Send send) {
-      StoredMessage message = StoredMessage.of(send.message());
-      Event event = new Event(message.refusal() == null ? Kind.SEND : Kind.RETURN).say("to").text("to", send.receiver())
-          .payload(message.payload()).time("due", send.delayMs() == 0 ? 0 : write.timersMs() + send.delayMs());
-      events.accept(message.refusal() == null ? event
-          : event.say("refused as").text("reason", message.refusal().why().reason()));
-    } else if (change instanceof OutboxChange.SetMark mark) {
-      events.accept(new Event(Kind.RECEIVE).say("from").text("from", mark.sender()));
-    } else if (change instanceof OutboxChange.AddDeadLetter letter) {
-      events.accept(new Event(Kind.DEAD_LETTER).text("number", Long.toString(letter.number())).say("to")
-          .text("to", letter.receiver()).payload(StoredMessage.of(letter.message()).payload()));
-    } else if (change instanceof OutboxChange.EndDeadLetter end) {
-      events.accept(new Event(end.retry() ? Kind.RETRY_LETTER : Kind.DROP_LETTER)
-          .text("number", Long.toString(end.number())));
+    switch (change) {
+      case OutboxChange.Send send -> {
+        StoredMessage message = StoredMessage.of(send.message());
+        Event event = new Event(message.refusal() == null ? Kind.SEND : Kind.RETURN).say("to")
+            .text("to", send.receiver()).payload(message.payload())
+            .time("due", send.delayMs() == 0 ? 0 : write.timersMs() + send.delayMs());
+        events.accept(message.refusal() == null ? event
+            : event.say("refused as").text("reason", message.refusal().why().reason()));
+      }
+      case OutboxChange.SetMark mark -> events.accept(new Event(Kind.RECEIVE).say("from").text("from", mark.sender()));
+      case OutboxChange.AddDeadLetter letter -> {
+        events.accept(new Event(Kind.DEAD_LETTER).text("number", Long.toString(letter.number())).say("to")
+            .text("to", letter.receiver()).payload(StoredMessage.of(letter.message()).payload()));
+      }
+      case OutboxChange.EndDeadLetter end -> {
+        events.accept(new Event(end.retry() ? Kind.RETRY_LETTER : Kind.DROP_LETTER)
+            .text("number", Long.toString(end.number())));
+      }
+      case OutboxChange.RemoveArrived _, OutboxChange.SetAside _, OutboxChange.NoteFailure _,
+          OutboxChange.Release _ -> { }
     }
   }
 
   @Override
   public void task(TaskChange change) {
-    if (change instanceof TaskChange.Start start) {
-      String named = former == null ? "" : start.name(); // scripts read the method also where the name has it
-      events.accept(new Event(Kind.START_TASK).text("key", start.key()).say("running").text("name", start.name())
-          .payload(TaskRules.partsOfInput(start.input()), named));
-    } else if (change instanceof TaskChange.Cancel
-        && write.command().conditions().stream().map(WriteEvents::endedTask).noneMatch(change.key()::equals)) {
-      events.accept(new Event(Kind.CANCEL_TASK).text("key", change.key()));
+    switch (change) {
+      case TaskChange.Start start -> {
+        String named = former == null ? "" : start.name(); // scripts read the method also where the name has it
+        events.accept(new Event(Kind.START_TASK).text("key", start.key()).say("running").text("name", start.name())
+            .payload(TaskRules.partsOfInput(start.input()), named));
+      }
+      case TaskChange.Cancel _ -> {
+        if (write.command().conditions().stream().map(WriteEvents::endedTask).noneMatch(change.key()::equals)) {
+          events.accept(new Event(Kind.CANCEL_TASK).text("key", change.key()));
+        }
+      }
+      case TaskChange.StoreOutcome _, TaskChange.NoteFailure _ -> { }
     }
   }
 }
