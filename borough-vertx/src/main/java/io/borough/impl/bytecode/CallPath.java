@@ -93,7 +93,7 @@ public record CallPath(Class<?> service, Method called, Role role, List<Frame> f
   }
 
   private static MethodCode codeOf(Frame frame) {
-    return Objects.requireNonNull(ClassFileReader.read(frame.type, frame.method, frame.descriptor),
+    return Objects.requireNonNull(MethodCode.read(frame.type, frame.method, frame.descriptor),
         "the class file lacks the method");
   }
 

@@ -67,9 +67,8 @@ final class CatchBlock {
       return false;
     }
     try {
-      Class<?> made = madeBy(in, at.member);
-      boolean lambda = at.opcode == Instruction.INVOKEDYNAMIC && made.isInterface();
-      MemberRef callee = lambda ? ClassFileReader.targetOfLambda(in.type(), at.constant) : at.member;
+      boolean lambda = at.lambda != null;
+      MemberRef callee = lambda ? at.lambda : at.member;
       if (exception.isAssignableFrom(madeBy(in, callee))) {
         return true;
       }

@@ -30,11 +30,11 @@ public final class FutureHandler {
 
   private static boolean acts(Class<?> service, MethodCode code, Instruction site, Method ofFuture) {
     Instruction maker = code.before(site);
-    if (maker.opcode != Instruction.INVOKEDYNAMIC
+    MemberRef target = maker.lambda;
+    if (target == null
         || code.instructions().values().stream().anyMatch(each -> each != maker && each.next.contains(site.offset))) {
       return false;
     }
-    MemberRef target = ClassFileReader.targetOfLambda(code.type(), maker.constant);
     Effects effects = new Effects(service);
     MethodCode body = target.logs() ? null : code.codeOf(target);
     if (body == null || !target.owner().equals(code.type().getName())) {

@@ -1,27 +1,44 @@
 package io.borough.impl.bytecode;
 
-import java.nio.ByteBuffer;
+import java.lang.classfile.Label;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.attribute.CodeAttribute;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.instruction.ArrayLoadInstruction;
+import java.lang.classfile.instruction.ArrayStoreInstruction;
+import java.lang.classfile.instruction.BranchInstruction;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.lang.classfile.instruction.ConvertInstruction;
+import java.lang.classfile.instruction.DiscontinuedInstruction;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.IncrementInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.LookupSwitchInstruction;
+import java.lang.classfile.instruction.MonitorInstruction;
+import java.lang.classfile.instruction.NewMultiArrayInstruction;
+import java.lang.classfile.instruction.NewObjectInstruction;
+import java.lang.classfile.instruction.NewPrimitiveArrayInstruction;
+import java.lang.classfile.instruction.NewReferenceArrayInstruction;
+import java.lang.classfile.instruction.NopInstruction;
+import java.lang.classfile.instruction.OperatorInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.classfile.instruction.StackInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
+import java.lang.classfile.instruction.SwitchCase;
+import java.lang.classfile.instruction.TableSwitchInstruction;
+import java.lang.classfile.instruction.ThrowInstruction;
+import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
 
-/** One instruction, reduced to how it moves values. Chapter 6 of the JVM's specification has the opcodes. */
+/** One instruction, reduced to how it moves values, which {@code java.lang.classfile} does not tell. */
 final class Instruction {
-  static final int ICONST_0 = 3;
-  static final int ICONST_1 = 4;
-  static final int BASTORE = 84;
-  static final int IFEQ = 153;
-  static final int IFNE = 154;
-  static final int INVOKESTATIC = 184;
-  static final int INVOKEDYNAMIC = 186;
-  static final int IFNULL = 198;
-  static final int IFNONNULL = 199;
-  private static final int WIDE = 196;
-
   enum Kind { LOAD, STORE, INCREMENT, DUPLICATE, SWAP, CONVERT, COMPUTE, NEW, WRITE, BRANCH, INVOKE, RETURN, THROW }
 
   final int offset;
-  final int opcode;
+  final Opcode opcode;
   /** The offsets at which the method may continue without an exception. A condition's target is the first. */
   final List<Integer> next = new ArrayList<>(2);
   Kind kind;
@@ -29,150 +46,124 @@ final class Instruction {
   int pushes;
   int local = -1;
   MemberRef member; // null unless the instruction names one
-  int constant; // the member's index in the class file
+  MemberRef lambda; // what the lambda or method reference calls; null unless the instruction makes one
 
-  /** Reads the instruction at the position of a method's code. */
-  Instruction(ByteBuffer code, IntFunction<MemberRef> members) {
-    offset = code.position();
-    int first = Byte.toUnsignedInt(code.get());
-    opcode = first == WIDE ? Byte.toUnsignedInt(code.get()) : first;
-    if (opcode <= 86 || opcode == 132) {
-      readMove(code, first == WIDE);
-    } else if (opcode <= 152) {
-      readArithmetic();
-    } else if (opcode <= 177 || opcode >= IFNULL) {
-      readControl(code);
-      return;
-    } else if (opcode <= 186) {
-      constant = code.getChar();
-      member = members.apply(constant);
-      readAccess(code);
+  Instruction(CodeAttribute code, int offset, java.lang.classfile.Instruction read) {
+    this.offset = offset;
+    opcode = read.opcode();
+    switch (read) {
+      case NopInstruction _ -> set(Kind.COMPUTE, 0, 0);
+      case ConstantInstruction constant -> set(Kind.COMPUTE, 0, constant.typeKind().slotSize());
+      case LoadInstruction load -> setLocal(Kind.LOAD, load.slot(), 0, load.typeKind().slotSize());
+      case StoreInstruction store -> setLocal(Kind.STORE, store.slot(), store.typeKind().slotSize(), 0);
+      case IncrementInstruction increment -> setLocal(Kind.INCREMENT, increment.slot(), 0, 0);
+      case ArrayLoadInstruction load -> set(Kind.COMPUTE, 2, load.typeKind().slotSize());
+      case ArrayStoreInstruction store -> set(Kind.WRITE, 2 + store.typeKind().slotSize(), 0);
+      case StackInstruction _ -> setShuffle();
+      case OperatorInstruction operator -> setOperator(operator.typeKind().slotSize());
+      case ConvertInstruction cast -> set(Kind.CONVERT, cast.fromType().slotSize(), cast.toType().slotSize());
+      case TypeCheckInstruction _ -> set(opcode == Opcode.CHECKCAST ? Kind.CONVERT : Kind.COMPUTE, 1, 1);
+      case MonitorInstruction _ -> set(Kind.COMPUTE, 1, 0);
+      case NewObjectInstruction _ -> set(Kind.NEW, 0, 1);
+      case NewPrimitiveArrayInstruction _, NewReferenceArrayInstruction _ -> set(Kind.NEW, 1, 1);
+      case NewMultiArrayInstruction array -> set(Kind.NEW, array.dimensions(), 1);
+      case FieldInstruction field -> setField(MemberRef.of(field.field()));
+      case InvokeInstruction call ->
+          setCall(Kind.INVOKE, MemberRef.of(call.method()), opcode == Opcode.INVOKESTATIC ? 0 : 1);
+      case InvokeDynamicInstruction call -> setDynamic(call);
+      case BranchInstruction branch -> setBranch(code.labelToBci(branch.target()));
+      case TableSwitchInstruction table -> setSwitch(code, table.defaultTarget(), table.cases());
+      case LookupSwitchInstruction lookup -> setSwitch(code, lookup.defaultTarget(), lookup.cases());
+      case ReturnInstruction end -> set(Kind.RETURN, end.typeKind().slotSize(), 0);
+      case ThrowInstruction _ -> set(Kind.THROW, 1, 0);
+      case DiscontinuedInstruction _ ->
+          throw new IllegalArgumentException("the opcode " + opcode + " is not supported");
+    }
+    if (goesOn()) {
+      next.add(offset + read.sizeInBytes());
+    }
+  }
+
+  /** Returns whether the instruction after this one may run next. */
+  private boolean goesOn() {
+    return switch (opcode) {
+      case GOTO, GOTO_W, TABLESWITCH, LOOKUPSWITCH, ATHROW -> false;
+      default -> kind != Kind.RETURN;
+    };
+  }
+
+  private void setShuffle() {
+    switch (opcode) {
+      case POP -> set(Kind.COMPUTE, 1, 0);
+      case POP2 -> set(Kind.COMPUTE, 2, 0);
+      case DUP -> set(Kind.DUPLICATE, 1, 2);
+      case DUP_X1 -> set(Kind.DUPLICATE, 2, 3);
+      case DUP_X2 -> set(Kind.DUPLICATE, 3, 4);
+      case DUP2 -> set(Kind.DUPLICATE, 2, 4);
+      case DUP2_X1 -> set(Kind.DUPLICATE, 3, 5);
+      case DUP2_X2 -> set(Kind.DUPLICATE, 4, 6);
+      default -> set(Kind.SWAP, 2, 2);
+    }
+  }
+
+  private void setOperator(int slots) {
+    switch (opcode) {
+      case ARRAYLENGTH, INEG, LNEG, FNEG, DNEG -> set(Kind.COMPUTE, slots, slots);
+      case ISHL, LSHL, ISHR, LSHR, IUSHR, LUSHR -> set(Kind.COMPUTE, slots + 1, slots);
+      case LCMP, FCMPL, FCMPG, DCMPL, DCMPG -> set(Kind.COMPUTE, 2 * slots, 1);
+      default -> set(Kind.COMPUTE, 2 * slots, slots);
+    }
+  }
+
+  private void setField(MemberRef field) {
+    member = field;
+    int slots = MemberRef.slots(field.result());
+    int receiver = opcode == Opcode.GETFIELD || opcode == Opcode.PUTFIELD ? 1 : 0;
+    if (opcode == Opcode.GETFIELD || opcode == Opcode.GETSTATIC) {
+      set(Kind.COMPUTE, receiver, slots);
     } else {
-      readObjectOperation(code);
-    }
-    if (kind != Kind.THROW) {
-      next.add(code.position());
+      set(Kind.WRITE, receiver + slots, 0);
     }
   }
 
-  private void readMove(ByteBuffer code, boolean wide) {
-    if (opcode <= 20) { // nop and the constants
-      set(Kind.COMPUTE, 0, opcode == 0 ? 0 : List.of(9, 10, 14, 15, 20).contains(opcode) ? 2 : 1);
-      skip(code, opcode < 16 ? 0 : opcode == 16 || opcode == 18 ? 1 : 2);
-    } else if (opcode <= 45) {
-      set(Kind.LOAD, 0, readLocal(code, opcode - 21, wide));
-    } else if (opcode <= 53) { // from an array
-      set(Kind.COMPUTE, 2, slots(opcode - 46));
-    } else if (opcode <= 78) {
-      set(Kind.STORE, readLocal(code, opcode - 54, wide), 0);
-    } else if (opcode <= 86) { // into an array
-      set(Kind.WRITE, 2 + slots(opcode - 79), 0);
-    } else {
-      set(Kind.INCREMENT, 0, 0);
-      readLocal(code, 0, wide);
-      skip(code, wide ? 2 : 1);
+  private void setCall(Kind what, MemberRef method, int receiver) {
+    member = method;
+    set(what, receiver + method.parameters().stream().mapToInt(MemberRef::slots).sum(),
+        MemberRef.slots(method.result()));
+  }
+
+  /** Such an instruction only computes: it makes a lambda, or joins strings. */
+  private void setDynamic(InvokeDynamicInstruction call) {
+    setCall(Kind.COMPUTE, new MemberRef("", call.name().stringValue(), call.type().stringValue()), 0);
+    if (call.bootstrapMethod().owner().descriptorString().equals("Ljava/lang/invoke/LambdaMetafactory;")
+        && call.invokedynamic().bootstrap().arguments().get(1) instanceof MethodHandleEntry implementation) {
+      lambda = MemberRef.of(implementation.reference());
     }
   }
 
-  /** Returns the variable's slots. Five opcodes with an operand precede four for each type that imply the variable. */
-  private int readLocal(ByteBuffer code, int variant, boolean wide) {
-    if (variant < 5) {
-      local = wide ? code.getChar() : Byte.toUnsignedInt(code.get());
-      return slots(variant);
+  private void setBranch(int target) {
+    switch (opcode) {
+      case GOTO, GOTO_W -> set(Kind.COMPUTE, 0, 0);
+      case IFEQ, IFNE, IFLT, IFGE, IFGT, IFLE, IFNULL, IFNONNULL -> set(Kind.BRANCH, 1, 0);
+      default -> set(Kind.BRANCH, 2, 0);
     }
-    local = (variant - 5) % 4;
-    return slots((variant - 5) / 4);
+    next.add(target);
   }
 
-  private void readArithmetic() {
-    int size = 1 + opcode % 2; // from iadd to lxor, the odd opcodes take a long or a double
-    if (opcode <= 88) { // pop and pop2
-      set(Kind.COMPUTE, opcode - 86, 0);
-    } else if (opcode <= 94) {
-      int copied = 1 + (opcode - 89) / 3;
-      int passed = (opcode - 89) % 3;
-      set(Kind.DUPLICATE, copied + passed, 2 * copied + passed);
-    } else if (opcode == 95) {
-      set(Kind.SWAP, 2, 2);
-    } else if (opcode >= 116 && opcode <= 125) { // negations and shifts
-      set(Kind.COMPUTE, opcode < 120 ? size : size + 1, size);
-    } else if (opcode <= 131) {
-      set(Kind.COMPUTE, 2 * size, size);
-    } else if (opcode <= 147) { // from i2l to i2s
-      set(Kind.CONVERT, slots((opcode - 133) / 3), List.of(133, 135, 138, 140, 141, 143).contains(opcode) ? 2 : 1);
-    } else { // comparisons
-      set(Kind.COMPUTE, opcode == 149 || opcode == 150 ? 2 : 4, 1);
-    }
-  }
-
-  private void readControl(ByteBuffer code) {
-    if (opcode <= 166 || opcode == IFNULL || opcode == IFNONNULL) {
-      set(Kind.BRANCH, opcode >= 159 && opcode <= 166 ? 2 : 1, 0);
-      next.add(offset + code.getShort());
-      next.add(code.position());
-    } else if (opcode == 167 || opcode == 200) { // goto and goto_w
-      set(Kind.COMPUTE, 0, 0);
-      next.add(offset + (opcode == 167 ? code.getShort() : code.getInt()));
-    } else if (opcode == 170 || opcode == 171) {
-      readSwitch(code, opcode == 170);
-    } else if (opcode >= 172 && opcode <= 177) {
-      set(Kind.RETURN, opcode == 177 ? 0 : slots(opcode - 172), 0);
-    } else {
-      throw new IllegalArgumentException("the opcode " + opcode + " is not supported");
-    }
-  }
-
-  private void readSwitch(ByteBuffer code, boolean table) {
+  private void setSwitch(CodeAttribute code, Label otherwise, List<SwitchCase> cases) {
     set(Kind.BRANCH, 1, 0);
-    skip(code, -code.position() & 3);
-    next.add(offset + code.getInt());
-    int lowestOrCount = code.getInt();
-    for (int left = table ? code.getInt() - lowestOrCount + 1 : lowestOrCount; left > 0; left--) {
-      skip(code, table ? 0 : 4);
-      next.add(offset + code.getInt());
-    }
+    next.add(code.labelToBci(otherwise));
+    cases.forEach(each -> next.add(code.labelToBci(each.target())));
   }
 
-  private void readAccess(ByteBuffer code) {
-    int size = MemberRef.slots(member.result());
-    switch (opcode) {
-      case 178, 180 -> set(Kind.COMPUTE, opcode == 180 ? 1 : 0, size); // getstatic and getfield
-      case 179, 181 -> set(Kind.WRITE, opcode == 181 ? size + 1 : size, 0);
-      default -> {
-        boolean dynamic = opcode == INVOKEDYNAMIC; // makes a lambda, or joins strings
-        int receiver = dynamic || opcode == INVOKESTATIC ? 0 : 1;
-        set(dynamic ? Kind.COMPUTE : Kind.INVOKE,
-            receiver + member.parameters().stream().mapToInt(MemberRef::slots).sum(), size);
-        skip(code, opcode > INVOKESTATIC ? 2 : 0);
-      }
-    }
-  }
-
-  private void readObjectOperation(ByteBuffer code) {
-    skip(code, opcode == 188 ? 1 : List.of(187, 189, 192, 193, 197).contains(opcode) ? 2 : 0);
-    switch (opcode) {
-      case 187 -> set(Kind.NEW, 0, 1);
-      case 188, 189 -> set(Kind.NEW, 1, 1); // arrays
-      case 197 -> set(Kind.NEW, Byte.toUnsignedInt(code.get()), 1);
-      case 191 -> set(Kind.THROW, 1, 0);
-      case 192 -> set(Kind.CONVERT, 1, 1); // checkcast
-      case 194, 195 -> set(Kind.COMPUTE, 1, 0); // monitors
-      default -> set(Kind.COMPUTE, 1, 1); // arraylength and instanceof
-    }
+  private void setLocal(Kind what, int slot, int popped, int pushed) {
+    local = slot;
+    set(what, popped, pushed);
   }
 
   private void set(Kind what, int popped, int pushed) {
     kind = what;
     pops = popped;
     pushes = pushed;
-  }
-
-  /** The opcodes of a family have the order int, long, float, double, and then only types of one slot. */
-  private static int slots(int type) {
-    return type == 1 || type == 3 ? 2 : 1;
-  }
-
-  static void skip(ByteBuffer bytes, int count) {
-    bytes.position(bytes.position() + count);
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.impl.bytecode;
 
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.invoke.MethodType;
@@ -21,6 +23,15 @@ record MemberRef(String owner, String name, String descriptor) {
       + "|kotlin\\.jvm\\.internal\\..*|.*\\.(<init>|\\$jacocoInit)");
   private static final Pattern LOGS = Pattern.compile("(java\\.io\\.PrintStream|.*[.$](Logger|Log))\\.\\w+"
       + "|.*\\.(printStackTrace|log|trace|debug|info|warn|warning|error)");
+
+  static MemberRef of(MemberRefEntry entry) {
+    return new MemberRef(nameOf(entry.owner()), entry.name().stringValue(), entry.type().stringValue());
+  }
+
+  /** Returns a class's binary name. */
+  static String nameOf(ClassEntry type) {
+    return type.asInternalName().replace('/', '.');
+  }
 
   /** Returns whether the method returns its last operand in another form, as boxing does. */
   boolean converts() {

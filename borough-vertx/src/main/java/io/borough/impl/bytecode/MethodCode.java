@@ -1,6 +1,16 @@
 package io.borough.impl.bytecode;
 
 import io.borough.impl.bytecode.Instruction.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.attribute.CodeAttribute;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The bytecode of a method. The keys of its maps are offsets. */
@@ -19,6 +30,53 @@ record MethodCode(Class<?> type, MemberRef method, int modifiers, int localSlots
 
   /** A row of the exception table. The type is null for {@code finally}. */
   record Catch(int from, int to, int handler, String type) {}
+
+  /**
+   * Returns a method, or null when the class does not declare it with code.
+   *
+   * @param descriptor null for the first method of that name
+   * @throws UncheckedIOException when the class's loader does not offer its file
+   */
+  static MethodCode read(Class<?> type, String name, String descriptor) {
+    for (MethodModel method : parse(type).methods()) {
+      if (method.methodName().equalsString(name) && (descriptor == null || method.methodType().equalsString(descriptor))
+          && method.findAttribute(Attributes.code()).orElse(null) instanceof CodeAttribute code) {
+        return of(type, new MemberRef(type.getName(), name, method.methodType().stringValue()),
+            method.flags().flagsMask(), code);
+      }
+    }
+    return null;
+  }
+
+  private static ClassModel parse(Class<?> type) {
+    try (InputStream in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+      if (in == null) {
+        throw new IOException(type.getName() + " has no class file");
+      }
+      return ClassFile.of(ClassFile.DebugElementsOption.DROP_DEBUG).parse(in.readAllBytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static MethodCode of(Class<?> type, MemberRef method, int modifiers, CodeAttribute code) {
+    NavigableMap<Integer, Instruction> instructions = new TreeMap<>();
+    int offset = 0;
+    for (CodeElement element : code) {
+      if (element instanceof java.lang.classfile.Instruction each) {
+        instructions.put(offset, new Instruction(code, offset, each));
+        offset += each.sizeInBytes();
+      }
+    }
+    List<Catch> catches = code.exceptionHandlers().stream()
+        .map(row -> new Catch(code.labelToBci(row.tryStart()), code.labelToBci(row.tryEnd()),
+            code.labelToBci(row.handler()), row.catchType().map(MemberRef::nameOf).orElse(null)))
+        .toList();
+    NavigableMap<Integer, Integer> lines = new TreeMap<>();
+    code.findAttributes(Attributes.lineNumberTable())
+        .forEach(table -> table.lineNumbers().forEach(line -> lines.put(line.startPc(), line.lineNumber())));
+    return new MethodCode(type, method, modifiers, code.maxLocals(), instructions, catches, lines);
+  }
 
   List<Catch> catchesAround(Instruction at) {
     return catches.stream().filter(each -> each.from <= at.offset && at.offset < each.to).toList();
@@ -63,9 +121,9 @@ record MethodCode(Class<?> type, MemberRef method, int modifiers, int localSlots
 
   /** Returns whether a write may be one of the probes that JaCoCo has put into the class file. */
   boolean measuresCoverage(Instruction write) {
-    return write.opcode == Instruction.BASTORE && before(write).opcode == Instruction.ICONST_1
+    return write.opcode == Opcode.BASTORE && before(write).opcode == Opcode.ICONST_1
         && before(before(before(write))).local == slotOf(operands().size())
-        && ClassFileReader.read(type, "$jacocoInit", null) != null;
+        && read(type, "$jacocoInit", null) != null;
   }
 
   /** Returns the code of a method that this one names, or null if it is abstract or the JDK's. */
@@ -73,7 +131,7 @@ record MethodCode(Class<?> type, MemberRef method, int modifiers, int localSlots
     MethodCode found = null;
     for (Class<?> owner = resolve(callee.owner()); found == null && owner != null && !isOfJdk(owner);
         owner = owner.getSuperclass()) {
-      found = ClassFileReader.read(owner, callee.name(), callee.descriptor());
+      found = read(owner, callee.name(), callee.descriptor());
     }
     return found;
   }
@@ -99,7 +157,7 @@ record MethodCode(Class<?> type, MemberRef method, int modifiers, int localSlots
 
   /** Returns whether an instruction calls a method of an interface, or of one that it extends. */
   boolean calls(Instruction at, Class<?> service) {
-    if (at.kind != Kind.INVOKE || at.opcode == Instruction.INVOKESTATIC) {
+    if (at.kind != Kind.INVOKE || at.opcode == Opcode.INVOKESTATIC) {
       return false;
     }
     return isOrExtends(service, at.member.owner());

@@ -5,6 +5,7 @@ import io.borough.impl.bytecode.CallPath.Role;
 import io.borough.impl.bytecode.Instruction.Kind;
 import io.borough.impl.bytecode.Verdict.Passed;
 import io.vertx.core.Future;
+import java.lang.classfile.Opcode;
 import java.lang.invoke.MethodType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -59,10 +60,10 @@ final class ResultFlow {
    *
    * @param join the offset from which the way no longer depends on it, or -1
    * @param height that of the stack at the branch
-   * @param sameAsResult the opcode of the constant that a boolean result equals on this way, or -1
+   * @param sameAsResult the opcode of the constant that a boolean result equals on this way, or null
    */
-  private record Decision(int join, int height, int sameAsResult) {
-    static final Decision LASTING = new Decision(-1, 0, -1);
+  private record Decision(int join, int height, Opcode sameAsResult) {
+    static final Decision LASTING = new Decision(-1, 0, null);
   }
 
   private final CallPath path;
@@ -221,17 +222,17 @@ final class ResultFlow {
 
     private void branch(List<Value> popped) {
       Value tested = popped.get(0);
-      boolean testsFlag = at.opcode == Instruction.IFEQ || at.opcode == Instruction.IFNE;
-      boolean testsNull = at.opcode == Instruction.IFNULL || at.opcode == Instruction.IFNONNULL;
+      boolean testsFlag = at.opcode == Opcode.IFEQ || at.opcode == Opcode.IFNE;
+      boolean testsNull = at.opcode == Opcode.IFNULL || at.opcode == Opcode.IFNONNULL;
       if (testsFlag && (tested == Value.TRUE || tested == Value.FALSE)) {
-        branchTo(at.next.get((tested == Value.TRUE) == (at.opcode == Instruction.IFNE) ? 0 : 1), stack);
+        branchTo(at.next.get((tested == Value.TRUE) == (at.opcode == Opcode.IFNE) ? 0 : 1), stack);
       } else if (testsNull && tested == Value.RESULT && (isNeverNull() || onlyChecksBox())) {
-        branchTo(at.next.get(at.opcode == Instruction.IFNONNULL ? 0 : 1), stack);
+        branchTo(at.next.get(at.opcode == Opcode.IFNONNULL ? 0 : 1), stack);
       } else if (decision == null && depends(popped)) {
         boolean testsResult = testsFlag && tested == Value.RESULT && primitiveOfPlaceholder() == boolean.class;
         for (int way = 0; way < at.next.size(); way++) {
-          int constant = (way == 0) == (at.opcode == Instruction.IFNE) ? Instruction.ICONST_1 : Instruction.ICONST_0;
-          decision = new Decision(code.joinOf(at), stack.size(), testsResult ? constant : -1);
+          Opcode constant = (way == 0) == (at.opcode == Opcode.IFNE) ? Opcode.ICONST_1 : Opcode.ICONST_0;
+          decision = new Decision(code.joinOf(at), stack.size(), testsResult ? constant : null);
           branchTo(at.next.get(way), stack);
         }
       } else {
@@ -251,7 +252,7 @@ final class ResultFlow {
 
     /** Returns whether a test for null, which the placeholder passes, only guards against a programming error. */
     private boolean onlyChecksBox() {
-      Set<Instruction> ifNull = code.reachableFrom(at.next.get(at.opcode == Instruction.IFNULL ? 0 : 1), false);
+      Set<Instruction> ifNull = code.reachableFrom(at.next.get(at.opcode == Opcode.IFNULL ? 0 : 1), false);
       return primitiveOfPlaceholder() != null && ifNull.stream().anyMatch(each -> each.kind == Kind.NEW)
           && ifNull.stream().allMatch(each -> each.kind != Kind.RETURN
               && (each.kind != Kind.INVOKE || each.member.owner().startsWith("java.lang.")));

@@ -25,7 +25,7 @@ class CallPathTest {
   void theStackOfEveryMethodOfSomeClassesOfTheJdkIsBalanced() {
     for (Class<?> type : List.of(Math.class, BigDecimal.class, Arrays.class, ConcurrentHashMap.class, Long.class)) {
       for (Method method : type.getDeclaredMethods()) {
-        MethodCode code = ClassFileReader.read(type, method.getName(),
+        MethodCode code = MethodCode.read(type, method.getName(),
             MethodType.methodType(method.getReturnType(), method.getParameterTypes()).descriptorString());
         if (code != null) {
           assertBalanced(code);
@@ -69,7 +69,7 @@ class CallPathTest {
 
   /** Judges a method of one line whose offsets an agent has shifted. */
   private static Verdict judge(Class<?> type, String method) {
-    int line = ClassFileReader.read(CallPathTest.class, method, null).lines().get(0);
+    int line = MethodCode.read(CallPathTest.class, method, null).lines().get(0);
     return new CallPath(LongSupplier.class, LongSupplier.class.getMethods()[0], Role.RETURNS,
         List.of(new Frame(type, method, null, 999, line)), List.of()).judge();
   }
