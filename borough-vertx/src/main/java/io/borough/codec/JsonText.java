@@ -38,13 +38,6 @@ public final class JsonText {
    * @throws IllegalArgumentException when the bytes are not one JSON value, or exceed a limit of Jackson's parser
    */
   public static JsonText of(Buffer bytes) {
-    int size = Json.CODEC instanceof DatabindCodec ? SimpleJson.sizeOf(bytes) : SimpleJson.UNKNOWN;
-    return size == SimpleJson.UNKNOWN ? parsed(bytes)
-        : new JsonText(bytes, bytes.getByte(0) == '{' ? JsonToken.START_OBJECT : JsonToken.START_ARRAY, size);
-  }
-
-  /** Checks JSON as {@link #of} does, with Jackson's parser. */
-  static JsonText parsed(Buffer bytes) {
     try (JsonParser parser = JacksonCodec.createParser(bytes)) {
       JsonToken first = parser.nextToken();
       if (first == null) {
