@@ -14,9 +14,6 @@ const UNLISTED = '---\nsearch: false\nprev: false\nnext: false\naside: false\n--
 /** @type {(path: string) => string} */
 const read = path => readFileSync(join(ROOT, path), 'utf8');
 
-/** @type {(path: string) => boolean} */
-const isPointer = path => /^docs\/[a-z-]+\.md$/.test(path);
-
 /**
  * Returns the tracked files below a folder, so that no data or key in a work tree gets into the site.
  * @type {(folder: string) => string[]}
@@ -24,7 +21,7 @@ const isPointer = path => /^docs\/[a-z-]+\.md$/.test(path);
 const filesOf = folder => execFileSync('git', ['ls-files', '-z', folder], { cwd: ROOT, encoding: 'utf8' })
   .split('\0').filter(file => file && existsSync(join(ROOT, file)) && posix.basename(file) !== 'README.md');
 
-const wanted = new Set(['.', 'docs', ...filesOf('docs').filter(isPointer)]);
+const wanted = new Set(['.', 'docs']);
 
 /**
  * Adds a path to the site, and returns its address.
@@ -41,7 +38,7 @@ function include(path) {
 
 /** @type {(file: string) => string} */
 function markdownPage(file) {
-  return (isPointer(file) ? UNLISTED : '') + read(file).replace(CODE_OR_LINK, (link, code) =>
+  return read(file).replace(CODE_OR_LINK, (link, code) =>
     code || isExternal(link) || link.startsWith('#') ? link
       : include(targetOf(file, link)) + link.replace(/[^#]*/, ''));
 }

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,11 +21,6 @@ class LinksTest {
   private static final String SOURCES = ".*\\.(java|js|css|html|xml|ya?ml|conf|properties|sh|md)"
       + "|Dockerfile|borough|run|long-tests";
   private static final Pattern PATH = Pattern.compile("(?<!\\w/|\\w)docs/[\\w/-]+\\.md(#[\\w-]+)?");
-
-  /** The paths that releases name in the API's Javadoc, the Kubernetes manifest and the starter. None is removed. */
-  private static final List<Path> POINTERS =
-      Stream.of("actors", "embedding", "internals", "kubernetes", "operations", "security", "testing")
-          .map(name -> Pages.DOCS.resolve(name + ".md")).toList();
 
   @Test
   void everyLinkHasItsFileAndItsHeading() throws IOException {
@@ -55,19 +49,10 @@ class LinksTest {
   void everyPageIsInTheTableOfContents() throws IOException {
     List<Path> missing = new ArrayList<>(Pages.below(Pages.DOCS));
     missing.remove(CONTENTS);
-    missing.removeAll(POINTERS);
     Pages.links(CONTENTS).forEach(link -> missing.remove(target(CONTENTS, link)));
     Pages.links(DECISIONS).stream().map(link -> target(DECISIONS, link))
         .filter(page -> page.startsWith(DECISIONS.getParent())).forEach(missing::remove);
     assertThat(missing).isEmpty();
-  }
-
-  @Test
-  void everyPathThatAReleaseNamesPointsToItsPage() throws IOException {
-    for (Path pointer : POINTERS) {
-      assertThat(Files.readAllLines(pointer)).as("lines of %s", pointer).hasSize(1);
-      assertThat(Pages.links(pointer)).as("links of %s", pointer).isNotEmpty();
-    }
   }
 
   /** A link that the patterns do not read would never be broken. */
@@ -89,13 +74,13 @@ class LinksTest {
     assertThat(broken(page, Pages.links(page))).containsExactly("#twice-2", "a.md#comment", "b.png", "/", "b.md");
   }
 
-  /** Returns the links that are not relative, lead nowhere, or lead to a pointer instead of its page. */
+  /** Returns the links that are not relative, or lead nowhere. */
   private static List<String> broken(Path page, List<String> links) throws IOException {
     List<String> broken = new ArrayList<>();
     for (String link : links) {
       Path target = target(page, link);
       String anchor = link.replaceFirst("[^#]*#?", "");
-      if (link.startsWith("/") || !Files.exists(target) || POINTERS.contains(target)
+      if (link.startsWith("/") || !Files.exists(target)
           || !anchor.isEmpty() && !(target.toString().endsWith(".md") && Pages.anchors(target).contains(anchor))) {
         broken.add(link);
       }
