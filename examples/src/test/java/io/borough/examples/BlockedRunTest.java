@@ -55,7 +55,6 @@ import org.openqa.selenium.Keys;
 /** An operator finds, reads and repairs the runs of real workflows: by the command, HTTP, Java and the console. */
 @ProcessTest
 @NeedsBrowser
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class BlockedRunTest {
   private static final String TROUBLE = "<b>no\u001b[2J answer";
   private static final long TICKET = 9_007_199_254_740_993L;
@@ -107,12 +106,12 @@ class BlockedRunTest {
 
   private static final class OrderActor extends WorkflowActor<String, Paid> implements Order {
     OrderActor() {
-      super(WorkflowDeclaration.of(String.class, Paid.class, OrderActor::run));
+      super(WorkflowDeclaration.named(String.class, Paid.class, OrderActor::run));
     }
 
     static Paid run(Flow flow, String item) {
-      flow.task("<i>reserve", Shop.class, Shop::reserve).undo(shop -> shop.release()).await();
-      Paid paid = flow.task("pay", Shop.class, Shop::charge).await();
+      flow.callTask("<i>reserve", Shop.class, Shop::reserve).undo(shop -> shop.release()).await();
+      Paid paid = flow.callTask("pay", Shop.class, Shop::charge).await();
       flow.sleep("cool-off", Duration.ofDays(1)).await();
       return paid;
     }
@@ -144,12 +143,12 @@ class BlockedRunTest {
 
   private static final class WelcomeActor extends WorkflowActor<String, Long> implements Welcome {
     WelcomeActor() {
-      super(WorkflowDeclaration.of(String.class, Long.class, WelcomeActor::run));
+      super(WorkflowDeclaration.named(String.class, Long.class, WelcomeActor::run));
     }
 
     static Long run(Flow flow, String how) {
-      return how.equals("send") ? flow.task("mail", Mail.class, Mail::send).await()
-          : how.equals("insist") ? flow.task("mail", Mail.class, Mail::insist).await() : null;
+      return how.equals("send") ? flow.callTask("mail", Mail.class, Mail::send).await()
+          : how.equals("insist") ? flow.callTask("mail", Mail.class, Mail::insist).await() : null;
     }
 
     @Override

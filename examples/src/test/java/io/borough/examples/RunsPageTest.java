@@ -43,7 +43,6 @@ import org.openqa.selenium.Keys;
 /** An operator learns of blocked runs, and lists, reads, repairs, cancels and terminates runs in the console. */
 @ProcessTest
 @NeedsBrowser
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class RunsPageTest {
   private static final String LISTED = "#runs tbody th > a";
 
@@ -105,7 +104,7 @@ class RunsPageTest {
     private static final Signal<String> REMINDER = Signal.of("reminder", String.class);
 
     OrderActor() {
-      super(WorkflowDeclaration.of(Plan.class, String.class, OrderActor::run).signals(REMINDER));
+      super(WorkflowDeclaration.named(Plan.class, String.class, OrderActor::run).signals(REMINDER));
     }
 
     @Override
@@ -125,7 +124,7 @@ class RunsPageTest {
           if (plan == Plan.COMMITTED_MAIL) {
             flow.commit("shipped");
           }
-          flow.task("thank", Mail.class, Mail::send).await();
+          flow.callTask("thank", Mail.class, Mail::send).await();
         }
       }
       return "done";
@@ -134,10 +133,10 @@ class RunsPageTest {
     static void compose(Flow flow) {
       flow.first("race", flow.sleep("soon", Duration.ofMillis(1)), flow.sleep("late", Duration.ofDays(1)));
       try {
-        flow.task("deposit", Bank.class, Bank::charge).giveUpAfter(Duration.ofMillis(1))
+        flow.callTask("deposit", Bank.class, Bank::charge).giveUpAfter(Duration.ofMillis(1))
             .undo(bank -> bank.refund()).await();
       } catch (HandlerException gaveUp) {
-        flow.first("any", flow.task("pay", Bank.class, Bank::charge).giveUpAfter(Duration.ofDays(1)),
+        flow.first("any", flow.callTask("pay", Bank.class, Bank::charge).giveUpAfter(Duration.ofDays(1)),
             flow.call("reserve", Stock.class, "stock/tea", Stock::reserve),
             flow.child("leg", Order.class, "trip/leg", Plan.CHILD));
       }

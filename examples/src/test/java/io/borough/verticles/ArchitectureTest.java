@@ -465,7 +465,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theDeprecatedRulesOfWorkflowsHaveOneEntrance() {
+  void theInferredRulesOfWorkflowsHaveOneEntrance() {
     noClasses().that().resideOutsideOfPackage("io.borough.workflows.impl.inferred")
         .should().dependOnClassesThat(resideInAPackage("io.borough.workflows.impl.inferred")
             .and(not(describe("InferredRun", type -> type.getName().contains(".InferredRun")))))

@@ -39,7 +39,7 @@ final class ChildMessages {
 
   static OutgoingMessage start(Turn turn, RunRow parent, NewStep child, String cause) {
     StepRow step = child.row();
-    String rule = parent.home == null ? "" : " " + (parent.hasKeysByName(turn.featureLevel()) ? BY_NAME : BY_PARTITION);
+    String rule = parent.home == null ? "" : " " + (parent.hasKeysByName() ? BY_NAME : BY_PARTITION);
     return send(turn, step.partition, child.call(), PARENT,
         step.number + " " + step.revision + " " + Arguments.digestOf(cause) + rule);
   }

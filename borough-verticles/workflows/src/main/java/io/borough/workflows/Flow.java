@@ -25,7 +25,7 @@ import java.util.function.Function;
  *
  * <p>A run is blocked if a step's call differs from the stored one, or if the method misses a stored step. So loop over
  * a list or a sorted collection: the order of {@link java.util.Map#copyOf} and {@link java.util.Set#of} changes with
- * the process. A run that has begun under the deprecated {@code WorkflowDeclaration.of} has other rules for names.
+ * the process. A stored run that has begun under {@code WorkflowDeclaration.of} keeps its own rules for names.
  *
  * <p>A run has at most 1,000 steps, 100 of them open, and 1 MiB of outcomes. The arguments of a step have at most 64
  * KiB, and those of steps that begin together 2 MiB. A step that passes a bound or breaks a rule does not begin, and
@@ -50,23 +50,7 @@ public sealed interface Flow permits Replay {
    * @param <R> the task's result
    * @return the step
    */
-  default <S, R> UndoableStep<S, R> callTask(String name, Class<S> tasks, Function<S, Future<R>> call) {
-    return task(name, tasks, call);
-  }
-
-  /**
-   * Begins a task.
-   *
-   * @param name the step's name
-   * @param tasks an interface that the nodes have registered
-   * @param call calls exactly one method of its argument, and returns that method's future
-   * @param <S> the interface
-   * @param <R> the task's result
-   * @return the step
-   * @deprecated Use {@link #callTask}, the name that a turn has too. It begins the same step, also for open runs.
-   */
-  @Deprecated
-  <S, R> UndoableStep<S, R> task(String name, Class<S> tasks, Function<S, Future<R>> call);
+  <S, R> UndoableStep<S, R> callTask(String name, Class<S> tasks, Function<S, Future<R>> call);
 
   /**
    * Begins a task whose method has a plain result, and may block; otherwise as {@link #callTask}.
@@ -138,7 +122,7 @@ public sealed interface Flow permits Replay {
   /**
    * Starts a run of a workflow as a step, which ends with that child's result or failure. When this run stops, it
    * cancels its open children and awaits their undos. A child that has succeeded is final, unless the step names an
-   * undo, which calls a method of the child's service. Needs feature level 13.
+   * undo, which calls a method of the child's service.
    *
    * @param name the step's name
    * @param workflow the interface that is deployed for the partition
@@ -200,9 +184,9 @@ public sealed interface Flow permits Replay {
 
   /**
    * Awaits the first of several steps to end, by a success or a refusal. The run stores that winner as a step of its
-   * own. Open sleeps and waits for signals that lose are cancelled, and must not be used again. In a named run, an
-   * unread signal that a loser has taken is left to the next wait or round, which cancels that loser too. Tasks, calls
-   * and children that lose go on, and their refusals do not fail the run. Needs feature level 13.
+   * own. Open sleeps and waits for signals that lose are cancelled, and must not be used again. An unread signal
+   * that a loser has taken is left to the next wait or round, which cancels that loser too. Tasks, calls and children
+   * that lose go on, and their refusals do not fail the run.
    *
    * @param name the name of this step
    * @param steps one or more of this run. If several have ended already, the earliest wins, or else the first listed
@@ -225,8 +209,7 @@ public sealed interface Flow permits Replay {
   /**
    * Ends the method as a return does, and then begins a new <i>round</i> of the run in place of a result. The steps so
    * far are final, and are removed. The round has a new {@link #id}, the newest version and its own deadline. It keeps
-   * the signals that no wait has taken, and in a named run all that the method has not read. Under {@code of} it
-   * also keeps the unread signal of a race's loser, unless a later one has overtaken it. Needs feature level 13.
+   * all signals that the method has not read.
    *
    * @param input of the next round, at most 256 KiB as JSON. Any other type than the workflow's input blocks the run
    * @param <I> the workflow's input

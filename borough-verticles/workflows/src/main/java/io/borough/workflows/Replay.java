@@ -203,7 +203,7 @@ final class Replay<I, R> implements Flow {
 
   /**
    * Returns the waits for signals that the method has left without reading them: the losers of races, and all unread
-   * waits of a named run that continues. Under the deprecated rules such a wait keeps the next round from beginning.
+   * waits of a named run that continues. In an inferred run such a wait keeps the next round from beginning.
    */
   List<StepRow> unreadWaits() {
     boolean leavesAll = run.row.named && nextInput != null;
@@ -337,8 +337,7 @@ final class Replay<I, R> implements Flow {
   }
 
   @Override
-  @Deprecated
-  public <S, T> UndoableStep<S, T> task(String name, Class<S> tasks, Function<S, Future<T>> function) {
+  public <S, T> UndoableStep<S, T> callTask(String name, Class<S> tasks, Function<S, Future<T>> function) {
     ServiceCall<T> call = record(name, tasks, function);
     if (!call.returnsFuture()) {
       throw new IllegalArgumentException("the function must return the future of its task's method as it is."
@@ -774,7 +773,7 @@ final class Replay<I, R> implements Flow {
       return this;
     }
 
-    /** Under the deprecated rules such an undo is skipped, and the task's effect stays. */
+    /** In an inferred run such an undo is skipped, and the task's effect stays. */
     private void requireUndoWithoutResult() {
       if (run.row.named && isNew(row) && row.limit != null && undoTakesResult) {
         throw halt(FAULTY_CODE, row.name, row + " may give up without a result, so its undo must not take one. Pass a"

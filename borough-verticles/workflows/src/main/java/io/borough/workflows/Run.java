@@ -82,7 +82,7 @@ final class Run<I, R> implements ReplayedRun {
    *
    * @param check throws when the turn could not begin a step
    */
-  record Moment(Instant now, long revision, int featureLevel, Consumer<NewStep> check) {}
+  record Moment(Instant now, long revision, Consumer<NewStep> check) {}
 
   /** Takes a stored run. The entries have its steps and signals by their keys, and perhaps others. */
   Run(WorkflowDeclaration<I, R> declaration, Supplier<I> input, RunRow row, SortedMap<String, Buffer> entries) {
@@ -96,7 +96,9 @@ final class Run<I, R> implements ReplayedRun {
   /** Returns the row of a new run. */
   static RunRow rowOfNew(WorkflowDeclaration<?, ?> declaration, String id, Instant now) {
     RunRow row = new RunRow(id, declaration.versions.get(declaration.versions.size() - 1), now);
-    row.named = declaration.isNamed();
+    row.named = true;
+    row.level = RunRow.LEVEL_13;
+    row.idsByPosition = true;
     row.deadline = declaration.deadline == null ? null : after(now, declaration.deadline);
     return row;
   }
@@ -659,8 +661,6 @@ final class Run<I, R> implements ReplayedRun {
     } else if (replay.nextInput() == null) {
       changes.result = replay.result();
       row.ended = at.now();
-    } else if (at.featureLevel() < RunRow.LEVEL_13) {
-      row.blockedBy = needsLevel13(null, "continueWith");
     } else {
       changes.nextInput = replay.nextInput();
     }
@@ -686,16 +686,12 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /**
-   * Under the deprecated rules a program may await a loser after any other wait, and never sees a signal after a later
+   * In an inferred run a program may await a loser after any other wait, and never sees a signal after a later
    * one of its name. So a loser's signal is returned only as the round ends, and only if none has overtaken it.
    */
   private boolean mayPassToNextRound(StepRow loser, List<StepRow> unread) {
     return open.isEmpty() && stepsOfMethod.stream()
         .noneMatch(other -> other.signal > loser.signal && other.hasNameOf(loser) && !unread.contains(other));
-  }
-
-  private static WorkflowFailure needsLevel13(String step, String what) {
-    return Blockage.FEATURE_LEVEL.at(step, what + " needs feature level 13. The run goes on after the upgrade");
   }
 
   /** Begins the undos of the steps that have given up. Those that do not fit into this turn follow with later ones. */
@@ -809,9 +805,6 @@ final class Run<I, R> implements ReplayedRun {
   /** A step that the turn refuses would fail the turn, which could then not store its event. */
   static WorkflowFailure obstacleTo(List<NewStep> found, Moment at) {
     for (NewStep each : found) {
-      if (each.row().needsLevel13() && at.featureLevel() < RunRow.LEVEL_13) {
-        return needsLevel13(each.row().name, each.row().toString());
-      }
       try {
         at.check().accept(each);
       } catch (RuntimeException e) {

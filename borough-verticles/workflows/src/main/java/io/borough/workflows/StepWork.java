@@ -45,7 +45,7 @@ final class StepWork {
       }
     }
     changes.begun.forEach(step -> begin(turn, run, step));
-    turn.setCause(null); // below feature level 12 this also fails a start that has begun no step
+    turn.setCause(null);
     changes.cancelledChildren.forEach(step -> ChildMessages.cancel(turn, step)); // behind a start of this turn
   }
 
@@ -56,7 +56,7 @@ final class StepWork {
     boolean isByPosition = run.hasIdsOfLevel12() || step.cause == null;
     String cause = run.id + " " + (isByPosition ? step.name : step.cause);
     turn.setCause(cause);
-    if (step.hasEffect() && run.hasKeysByName(turn.featureLevel())) {
+    if (step.hasEffect() && run.hasKeysByName()) {
       cause += turn.partition().equals(run.home) ? "" : "\n" + turn.partition(); // a copy of a run is other work
       turn.deriveNextId("step " + cause);
     }

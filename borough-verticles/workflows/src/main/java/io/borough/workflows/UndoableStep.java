@@ -26,8 +26,8 @@ public sealed interface UndoableStep<S, R> extends Step<R> permits Replay.Call {
    * ends only after it. An undo that takes the result could not run, so it blocks the run before the task
    * begins.
    *
-   * <p>Call this once, before the next await. It needs feature level 13, and does not change a step that has begun. On
-   * a call or a child it blocks the run, because a message cannot be recalled: use {@link Flow#first} with a sleep.
+   * <p>Call this once, before the next await. It does not change a step that has begun. On a call or a child it blocks
+   * the run, because a message cannot be recalled: use {@link Flow#first} with a sleep.
    *
    * @param limit more than zero; counts from the step's beginning
    * @return this step

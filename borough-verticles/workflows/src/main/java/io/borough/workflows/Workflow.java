@@ -22,7 +22,7 @@ public interface Workflow<I, R> {
    *
    * @param input not null, and at most 256 KiB as JSON
    * @return completes when the run is stored, and not when it ends. Refusals: 409 {@code OTHER_INPUT}, 400 {@code
-   *     NO_INPUT} and 413 {@code INPUT_TOO_LARGE}. Fails with {@code UNSUPPORTED} below feature level 12
+   *     NO_INPUT} and 413 {@code INPUT_TOO_LARGE}
    */
   Future<Void> start(I input);
 

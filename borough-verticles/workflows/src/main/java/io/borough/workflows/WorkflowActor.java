@@ -70,9 +70,8 @@ import java.util.function.Supplier;
  * <p>A subclass may override the methods of {@link Workflow} to check the input or the caller, and then call them. It
  * may declare state other than {@code input}, {@code result}, {@code run}, {@code steps} and {@code signal.*}, which is
  * cleared with the run. Its own timers must call methods, and must not have the ids {@code clear}, {@code version-*},
- * {@code run:*}, {@code step:*}, {@code settle:*} or {@code deadline}; only a run with {@linkplain
- * WorkflowDeclaration#taskIdsByArguments task ids by arguments} leaves the last one free. Its own tasks must not have
- * the names of steps as their keys.
+ * {@code run:*}, {@code step:*}, {@code settle:*} or {@code deadline}. Its own tasks must not have the names of steps
+ * as their keys.
  *
  * @param <I> the input
  * @param <R> the result
@@ -229,8 +228,6 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   /** A round that continues at once leaves its successor to the next turn, so that no turn loops without an end. */
   private Void begin(RunRow row, SortedMap<String, Buffer> entries, boolean isCancelled) {
     run = runOf(row, entries);
-    row.level = turn().featureLevel() >= RunRow.LEVEL_13 ? RunRow.LEVEL_13 : 0;
-    row.idsByPosition = row.level >= RunRow.LEVEL_13 && !declaration.hasIdsByArguments(turn().foundingLevel());
     if (isCancelled) {
       run.cancel(now());
     } else if (row.deadline != null) {
@@ -506,7 +503,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   private Run.Moment moment() {
     Turn turn = turn();
-    return new Run.Moment(now(), turn.revision(), turn.featureLevel(), step -> StepWork.check(turn, step));
+    return new Run.Moment(now(), turn.revision(), step -> StepWork.check(turn, step));
   }
 
   private Void advance() {

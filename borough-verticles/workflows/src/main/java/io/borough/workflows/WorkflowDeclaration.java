@@ -35,22 +35,8 @@ public final class WorkflowDeclaration<I, R> {
   final Duration keepFor;
   private final Rules rules;
 
-  /**
-   * How a replay knows a step. The settings between the first and the last concern only runs that are not named.
-   *
-   * @param idsByArguments null for the cluster's default
-   */
-  private record Rules(boolean named, boolean blocksOnChanges, boolean matchesByPosition, Boolean idsByArguments,
-      boolean keysByName) {
-    static final Rules NAMED = new Rules(true, false, false, false, false);
-    static final Rules INFERRED = new Rules(false, false, false, null, false);
-
-    Rules {
-      require(!blocksOnChanges || !matchesByPosition, "matchStepsByPosition() compares no arguments, so it excludes"
-          + " blockOnChangedArguments()");
-      require(!named || !idsByArguments, "the task ids of a named workflow follow the names of its steps alone");
-    }
-  }
+  /** The settings that concern the identity of steps. */
+  private record Rules(boolean matchesByPosition, boolean keysByName) {}
 
   /** A declared value, with a codec that needs no turn. */
   record Stored<T>(ValueDeclaration<T> value, Codec<T> codec, Class<?> type) {
@@ -101,7 +87,7 @@ public final class WorkflowDeclaration<I, R> {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for another class
    */
   public static <I, R> WorkflowDeclaration<I, R> named(Class<I> input, Class<R> result, BiFunction<Flow, I, R> method) {
-    return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method, Rules.NAMED);
+    return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method);
   }
 
   /**
@@ -118,47 +104,13 @@ public final class WorkflowDeclaration<I, R> {
    */
   public static <I, R> WorkflowDeclaration<I, R> named(TypeReference<I> input, TypeReference<R> result,
       BiFunction<Flow, I, R> method) {
-    return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method, Rules.NAMED);
-  }
-
-  /**
-   * Declares a workflow whose steps may share a name, and are then told apart by their arguments.
-   *
-   * @param input as for {@link #named(Class, Class, BiFunction)}
-   * @param result likewise
-   * @param method likewise
-   * @param <I> the input
-   * @param <R> the result
-   * @return the declaration
-   * @deprecated A task's id may follow its arguments and other steps' data, so the task can take effect twice after a
-   *     restore. Use {@link #named(Class, Class, BiFunction)}, under which open runs keep their rules.
-   */
-  @Deprecated
-  public static <I, R> WorkflowDeclaration<I, R> of(Class<I> input, Class<R> result, BiFunction<Flow, I, R> method) {
-    return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method, Rules.INFERRED);
-  }
-
-  /**
-   * Does as {@link #of(Class, Class, BiFunction)} for types with parameters.
-   *
-   * @param input as for {@link #named(TypeReference, TypeReference, BiFunction)}
-   * @param result likewise
-   * @param method likewise
-   * @param <I> the input
-   * @param <R> the result
-   * @return the declaration
-   * @deprecated Use {@link #named(TypeReference, TypeReference, BiFunction)}.
-   */
-  @Deprecated
-  public static <I, R> WorkflowDeclaration<I, R> of(TypeReference<I> input, TypeReference<R> result,
-      BiFunction<Flow, I, R> method) {
-    return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method, Rules.INFERRED);
+    return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method);
   }
 
   private static <I, R> WorkflowDeclaration<I, R> declare(Stored<I> input, Stored<R> result,
-      BiFunction<Flow, I, R> method, Rules rules) {
+      BiFunction<Flow, I, R> method) {
     return new WorkflowDeclaration<>(input, result, Objects.requireNonNull(method, "method"), List.of(), List.of(1),
-        null, DEFAULT_KEEP_FOR, rules);
+        null, DEFAULT_KEEP_FOR, new Rules(false, false));
   }
 
   /**
@@ -211,51 +163,20 @@ public final class WorkflowDeclaration<I, R> {
   }
 
   /**
-   * Blocks a run whenever the method has other arguments for a task or a call than that step has begun with. By default
-   * a step with a name of its own only causes a warning, because a replay cannot always tell a release that rewords a
-   * mail from a random value, or from a loop in another order. With this setting, change arguments under new {@link
-   * #versions}. It also applies to open runs, which can still be cancelled.
+   * Matches the steps of <i>inferred</i> runs by their positions, and compares no arguments. Those are the stored runs
+   * that an earlier release has begun under {@code WorkflowDeclaration.of}. Such a run then goes on although a release
+   * has reworded a repeated step. But <b>a loop in another order gets the outcomes of other items</b>.
    *
-   * <p>This concerns only runs that have begun under {@code of}. A named run always blocks.
-   *
-   * @return the new declaration
-   */
-  public WorkflowDeclaration<I, R> blockOnChangedArguments() {
-    return with(new Rules(rules.named, true, rules.matchesByPosition, rules.idsByArguments, rules.keysByName));
-  }
-
-  /**
-   * Matches steps by their positions and compares no arguments, as the release with feature level 12 does. A run then
-   * goes on although a release has reworded a repeated step. But <b>a loop in another order gets the outcomes of other
-   * items</b>. It also applies to open runs.
-   *
-   * <p>This concerns only runs that have begun under {@code of}, and excludes {@link #blockOnChangedArguments}.
+   * <p>Runs do not store this setting, so keep it while such runs are open. It has no effect on any other run.
    *
    * @return the new declaration
    */
   public WorkflowDeclaration<I, R> matchStepsByPosition() {
-    return with(new Rules(rules.named, rules.blocksOnChanges, true, rules.idsByArguments, rules.keysByName));
+    return with(new Rules(true, rules.keysByName));
   }
 
   /**
-   * Sets how new runs under {@code of} derive the task ids of a loop's steps. The default is true in a cluster that was
-   * founded at feature level 13 or later, and false in an older one. Below feature level 13 the ids always follow
-   * positions. A named workflow refuses true.
-   *
-   * <p>Take a backup after you change this setting. A run that starts again after the restore of an earlier backup gets
-   * other ids than it had, so its tasks may take effect twice.
-   *
-   * @param byArguments true if the ids follow the steps' items, which may then differ or come in another order after a
-   *     restore; false if they follow the steps' positions, whatever their arguments are
-   * @return the new declaration
-   */
-  public WorkflowDeclaration<I, R> taskIdsByArguments(boolean byArguments) {
-    return with(new Rules(rules.named, rules.blocksOnChanges, rules.matchesByPosition, byArguments,
-        rules.keysByName));
-  }
-
-  /**
-   * Has the keys of a new named run's steps follow from the run and their names alone, so that a step that begins again
+   * Has the keys of a new run's steps follow from the run and their names alone, so that a step that begins again
    * after a restore keeps its key also with another method, partition or arguments. Prefer this for a new workflow,
    * and call it on the declarations of its children too.
    *
@@ -268,30 +189,21 @@ public final class WorkflowDeclaration<I, R> {
    * @return the new declaration
    */
   public WorkflowDeclaration<I, R> keysByName() {
-    return with(new Rules(rules.named, rules.blocksOnChanges, rules.matchesByPosition, rules.idsByArguments, true));
+    return with(new Rules(rules.matchesByPosition, true));
   }
 
   private WorkflowDeclaration<I, R> with(Rules other) {
     return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, other);
   }
 
-  boolean isNamed() {
-    return rules.named;
-  }
-
-  /** Returns what the deprecated rules need for a run with an input. */
+  /** Returns what the rules of an inferred run need. */
   InferredRun.Code<I> inferredCode(Supplier<I> decoder) {
     return new InferredRun.Code<>(input.type(), input.codec(), decoder,
         name -> signals.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow().codec,
-        rules.blocksOnChanges, rules.matchesByPosition);
+        rules.matchesByPosition);
   }
 
-  /** The default must not follow the present level, at which a restore may start a run of level 12 again. */
-  boolean hasIdsByArguments(int foundingLevel) {
-    return rules.idsByArguments != null ? rules.idsByArguments : foundingLevel >= RunRow.LEVEL_13;
-  }
-
-  /** This too must not follow the present level. */
+  /** This must not follow the present level, at which a restore may start a run of a lower level again. */
   boolean hasKeysOfLevel13(int foundingLevel) {
     return !rules.keysByName || foundingLevel < RunRow.LEVEL_14;
   }

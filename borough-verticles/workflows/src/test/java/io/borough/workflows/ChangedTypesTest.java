@@ -14,6 +14,7 @@ import io.borough.junit5.TestClock;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
+import io.borough.testing.InferredRow;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -27,9 +28,9 @@ import org.junit.jupiter.api.Test;
 /** Releases change the types and interfaces of steps that an open run has finished. */
 @NodeTest
 @BoroughTest(perTest = true, strict = true, callSeconds = 60, timeoutSeconds = 180)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class ChangedTypesTest {
   private static final Duration DAY = Duration.ofDays(1);
+  private static final String INFERRED = "order/inferred"; // the only run whose steps may get other arguments
 
   private final List<String> sent = new CopyOnWriteArrayList<>();
   private Borough borough;
@@ -41,6 +42,12 @@ class ChangedTypesTest {
   static final class OrderActor extends WorkflowActor<String, String> implements Order {
     OrderActor(WorkflowDeclaration<String, String> declaration) {
       super(declaration);
+    }
+
+    @Override
+    public Future<Void> start(String given) {
+      return turn().partition().equals(INFERRED)
+          ? InferredRow.IDS_BY_ARGUMENTS.start(this, turn(), given) : super.start(given);
     }
   }
 
@@ -98,7 +105,7 @@ class ChangedTypesTest {
 
   /** Returns a workflow whose result is the outcome of a step, as it reads that a day later. */
   private static WorkflowDeclaration<String, String> waitingAfter(Function<Flow, Step<?>> step) {
-    return WorkflowDeclaration.of(String.class, String.class, (flow, input) -> {
+    return WorkflowDeclaration.named(String.class, String.class, (flow, input) -> {
       String outcome = String.valueOf(step.apply(flow).await());
       flow.sleep("wait", DAY).await();
       return outcome;
@@ -110,7 +117,7 @@ class ChangedTypesTest {
   }
 
   private static <Q, S extends Quoting<Q>> WorkflowDeclaration<String, String> quoting(Class<S> tasks) {
-    return waitingAfter(flow -> flow.task("quote", tasks, prices -> prices.quote()));
+    return waitingAfter(flow -> flow.callTask("quote", tasks, prices -> prices.quote()));
   }
 
   private <Q, S extends Quoting<Q>> void roll(Class<S> tasks, S prices) {
@@ -202,7 +209,7 @@ class ChangedTypesTest {
   /** Is cleared when it ends, so that only its parent has its result. */
   static class Part<Q> extends WorkflowActor<String, Q> {
     Part(Class<Q> type, Q result) {
-      super(WorkflowDeclaration.of(String.class, type, (flow, input) -> result).keepFor(Duration.ZERO));
+      super(WorkflowDeclaration.named(String.class, type, (flow, input) -> result).keepFor(Duration.ZERO));
     }
   }
 
@@ -255,7 +262,7 @@ class ChangedTypesTest {
 
   private <P, S extends Bank<P>> void rollBank(Class<S> tasks, S implementation, P price) {
     cluster.roll(node -> deploy(node.tasks(tasks, task -> implementation, new TaskOptions().setStoredName("bank")),
-        waitingAfter(flow -> flow.task("pay", tasks, bank -> bank.book("pay", price))
+        waitingAfter(flow -> flow.callTask("pay", tasks, bank -> bank.book("pay", price))
             .undo(bank -> bank.book("refund", price)))));
   }
 
@@ -264,9 +271,9 @@ class ChangedTypesTest {
   }
 
   @Test
-  void aStoredUndoKeepsItsAmountThroughARenamingInTwoReleases() {
+  void anInferredRunsStoredUndoKeepsItsAmountThroughARenamingInTwoReleases() {
     rollBank(FirstBank.class, this::book, new First("tea", 500));
-    Order order = start("order/1");
+    Order order = start(INFERRED);
     rollBank(SecondBank.class, this::book, new Second("tea", 500, 500, 0));
     rollBank(ThirdBank.class, this::book, new Third("tea", 500));
 
@@ -283,7 +290,8 @@ class ChangedTypesTest {
   interface Postman extends Mailer {}
 
   private static <S extends Mailer> WorkflowDeclaration<String, String> mailing(Class<S> tasks) {
-    return waitingAfter(flow -> flow.task("mail", tasks, mail -> mail.send("hello")).undo(mail -> mail.send("sorry")));
+    return waitingAfter(flow ->
+        flow.callTask("mail", tasks, mail -> mail.send("hello")).undo(mail -> mail.send("sorry")));
   }
 
   private void rollMail(Class<? super Postman> tasks, WorkflowDeclaration<String, String> workflow, String storedName) {

@@ -25,6 +25,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.Futures;
+import io.borough.testing.InferredRow;
 import io.borough.testing.NodeTest;
 import io.borough.workflows.WorkflowStatus.OpenStep;
 import io.borough.workflows.impl.StepRow;
@@ -42,6 +43,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -54,7 +56,6 @@ import org.junit.jupiter.api.TestInfo;
 /** Runs that give up, have children, continue, and take an operator's orders, on a node in the strict mode. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class ComposedRunsTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration DEADLINE = Duration.ofDays(1);
@@ -63,6 +64,7 @@ class ComposedRunsTest {
   private static final Map<String, Future<Void>> ANSWERS = new ConcurrentHashMap<>(); // absent for a success
   private static final List<Attempt> ATTEMPTS = new CopyOnWriteArrayList<>();
   private static final Map<String, Runnable> AT_TIMER = new ConcurrentHashMap<>(); // by partition; each runs once
+  private static final Set<String> INFERRED = ConcurrentHashMap.newKeySet(); // the partitions of such runs
   private static final Future<Void> DOWN = Future.failedFuture("the provider is down");
   private static final Future<Void> DECLINED = Future.failedFuture(new HandlerException(402, "DECLINED", "no"));
 
@@ -106,8 +108,14 @@ class ComposedRunsTest {
 
   static final class JobActor extends WorkflowActor<Input, String> implements Job {
     JobActor() {
-      super(WorkflowDeclaration.of(Input.class, String.class,
+      super(WorkflowDeclaration.named(Input.class, String.class,
           (flow, input) -> METHODS.get(input.method()).apply(flow, input)).signals(NOTE).deadline(DEADLINE));
+    }
+
+    @Override
+    public Future<Void> start(Input given) {
+      return INFERRED.contains(given.method()) ? InferredRow.IDS_BY_ARGUMENTS.start(this, turn(), given, DEADLINE)
+          : super.start(given);
     }
 
     @Override
@@ -157,7 +165,7 @@ class ComposedRunsTest {
   }
 
   private static UndoableStep<Provider, Void> task(Flow flow, String what) {
-    return flow.task(what, Provider.class, provider -> provider.perform(what));
+    return flow.callTask(what, Provider.class, provider -> provider.perform(what));
   }
 
   private static void reserve(Flow flow) {
@@ -170,8 +178,12 @@ class ComposedRunsTest {
   }
 
   private UndoableStep<Job, String> child(Flow flow, Function<Flow, String> method) {
+    return child(flow, "part", method);
+  }
+
+  private UndoableStep<Job, String> child(Flow flow, String step, Function<Flow, String> method) {
     METHODS.put(childName, (inner, input) -> method.apply(inner));
-    return flow.child("part", Job.class, childName, new Input(childName, 0));
+    return flow.child(step, Job.class, childName, new Input(childName, 0));
   }
 
   private static Promise<Void> hold(String what) {
@@ -280,7 +292,7 @@ class ComposedRunsTest {
     ANSWERS.put("[ann]", DOWN);
     start((flow, input) -> {
       List<String> batch = new ArrayList<>(List.of("ann"));
-      Step<Void> sent = flow.task("send", Provider.class, provider -> provider.performAll(batch));
+      Step<Void> sent = flow.callTask("send", Provider.class, provider -> provider.performAll(batch));
       batch.clear();
       sent.await();
       return "sent";
@@ -293,7 +305,8 @@ class ComposedRunsTest {
   }
 
   @Test
-  void aRunWhosePaymentMayHaveStayedIsNotRestarted() {
+  void anInferredRunWhosePaymentMayHaveStayedIsNotRestarted() {
+    INFERRED.add(name);
     ANSWERS.put("pay", DOWN);
     start((flow, input) -> {
       task(flow, "pay").giveUpAfter(HOUR).undo((provider, receipt) -> provider.perform("refund")).await();
@@ -418,7 +431,7 @@ class ComposedRunsTest {
     String large = "é€\n".repeat(30_000);
     start((flow, input) -> {
       String first = child(flow, inner -> large + inner.id()).await();
-      String second = child(flow, inner -> large + inner.id()).await();
+      String second = child(flow, "again", inner -> large + inner.id()).await();
       return first.equals(second) ? "one run" : second;
     });
     assertThat(result()).startsWith(large);

@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.InferredRow;
 import io.borough.testing.ProcessTest;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
@@ -25,13 +26,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Continues runs that another process has begun. The order of {@link Map#copyOf} changes with each process. */
+/** Continues the inferred runs of another process. The order of {@link Map#copyOf} changes with each process. */
 @ProcessTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class HashOrderTest {
   private static final int MOST_PEOPLE = 12; // two processes do not agree on the orders of all sizes up to this
   private static final WorkflowDeclaration<Payroll, Void> PAYROLL =
-      WorkflowDeclaration.of(Payroll.class, Void.class, HashOrderTest::pay);
+      WorkflowDeclaration.named(Payroll.class, Void.class, HashOrderTest::pay);
 
   record Payroll(Map<String, Long> wages) {
     Payroll {
@@ -52,8 +52,8 @@ class HashOrderTest {
   private static Void pay(Flow flow, Payroll payroll) {
     payroll.wages().forEach((name, cents) -> {
       String receipt =
-          flow.task("pay", Bank.class, bank -> bank.pay(name, cents, List.of(Set.of("a", "b", "c", "d")))).await();
-      flow.task("mail", Bank.class, bank -> bank.mail(name, receipt)).await();
+          flow.callTask("pay", Bank.class, bank -> bank.pay(name, cents, List.of(Set.of("a", "b", "c", "d")))).await();
+      flow.callTask("mail", Bank.class, bank -> bank.mail(name, receipt)).await();
     });
     return null;
   }
@@ -69,13 +69,13 @@ class HashOrderTest {
     JsonArray calls = saved.getJsonArray("calls");
     rows.fieldNames().forEach(key -> entries.put(key, Buffer.buffer(rows.getString(key))));
     Run<Payroll, Void> run = new Run<>(PAYROLL, () -> Payroll.of(saved.getInteger("people")),
-        entries.isEmpty() ? Run.rowOfNew(PAYROLL, "id", Instant.EPOCH) : RunRow.read(entries.get(RunRow.KEY)), entries);
+        RunRow.read(entries.getOrDefault(RunRow.KEY, InferredRow.OF_LEVEL_12.of("id", Instant.EPOCH))), entries);
     do {
       for (StepRow open : List.copyOf(run.open())) {
         String name = calls.getJsonArray(open.number - 1).getString(0);
         run.succeeded(open, Buffer.buffer('"' + name + '"'), Instant.EPOCH);
       }
-      run.advance(new Run.Moment(Instant.EPOCH, 1, RunRow.LEVEL_13, step -> { })).begun
+      run.advance(new Run.Moment(Instant.EPOCH, 1, step -> { })).begun
           .forEach(step -> calls.add(step.call().arguments().toJsonArray()));
     } while (calls.size() < steps && !run.open().isEmpty());
     rows.put(RunRow.KEY, run.toBuffer().toString());

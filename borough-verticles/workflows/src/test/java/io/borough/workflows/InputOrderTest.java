@@ -4,6 +4,7 @@ import static io.borough.workflows.WorkflowState.BLOCKED;
 import static io.borough.workflows.WorkflowState.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.InferredRow;
 import io.borough.testing.UnitTest;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** A process reads the input's map in another order, and the steps of the loop over it do not have the map's keys. */
 @UnitTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class InputOrderTest {
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
   private static final Map<String, Long> DAYS = Map.of("ann", 1L, "bob", 30L, "cat", 90L);
@@ -31,7 +31,7 @@ class InputOrderTest {
   private static final List<String> BACKWARD = List.of("bob", "ann");
 
   private final SortedMap<String, Buffer> entries = new TreeMap<>();
-  private int levelOfRun = RunRow.LEVEL_13;
+  private InferredRow firstRow = InferredRow.IDS_BY_ARGUMENTS;
 
   record Terms(Map<String, Long> days) {}
 
@@ -43,18 +43,17 @@ class InputOrderTest {
 
   /** Starts or loads the run, and lets it take some events. */
   private Run<Terms, Void> advance(int events, List<String> order, BiConsumer<Flow, Terms> method) {
-    WorkflowDeclaration<Terms, Void> code = WorkflowDeclaration.of(Terms.class, Void.class, (flow, terms) -> {
+    WorkflowDeclaration<Terms, Void> code = WorkflowDeclaration.named(Terms.class, Void.class, (flow, terms) -> {
       method.accept(flow, terms);
       return null;
     });
     Terms input = new Terms(new LinkedHashMap<>());
     order.forEach(name -> input.days().put(name, DAYS.get(name)));
     Run<Terms, Void> run = new Run<>(code, () -> input,
-        entries.isEmpty() ? Run.rowOfNew(code, "id", NOW) : RunRow.read(entries.get(RunRow.KEY)), entries);
-    run.row.level = levelOfRun;
+        RunRow.read(entries.getOrDefault(RunRow.KEY, firstRow.of("id", NOW))), entries);
     for (int i = 0; i < events; i++) {
       List.copyOf(run.open()).forEach(step -> run.succeeded(step, Buffer.buffer("null"), NOW));
-      run.advance(new Run.Moment(NOW, 1, RunRow.LEVEL_13, step -> { })).rows
+      run.advance(new Run.Moment(NOW, 1, step -> { })).rows
           .forEach(step -> entries.put(StepRow.KEYS + StepRow.keyOf(step.number), step.toBuffer()));
     }
     entries.put(RunRow.KEY, run.toBuffer());
@@ -62,7 +61,7 @@ class InputOrderTest {
   }
 
   private static void book(Flow flow, String step, String text, long amount) {
-    flow.task(step, Bank.class, bank -> bank.book(text, amount)).await();
+    flow.callTask(step, Bank.class, bank -> bank.book(text, amount)).await();
   }
 
   private static void payWhenDue(Flow flow, Terms terms) {
@@ -119,7 +118,7 @@ class InputOrderTest {
 
   @Test
   void aReleaseMayRaiseTheFeeInARunThatHasStartedBelowLevel13() {
-    levelOfRun = 0;
+    firstRow = InferredRow.OF_LEVEL_12;
     advance(1, FORWARD, payEach(1_500));
 
     assertThat(advance(9, FORWARD, payEach(1_700)).row.state).isEqualTo(SUCCEEDED);
@@ -176,9 +175,9 @@ class InputOrderTest {
   @Test
   void twoRaisedNumbersOfEachStepAreNotTakenForARotation() {
     Function<Long, BiConsumer<Flow, Terms>> raised = by -> (flow, terms) -> {
-      flow.task("seat", Bank.class, bank -> bank.seat("ann", 101 + by, 110 + by)).await();
-      flow.task("seat", Bank.class, bank -> bank.seat("bob", 102 + by, 105 + by)).await();
-      flow.task("seat", Bank.class, bank -> bank.seat("cat", 106 + by, 109 + by)).await();
+      flow.callTask("seat", Bank.class, bank -> bank.seat("ann", 101 + by, 110 + by)).await();
+      flow.callTask("seat", Bank.class, bank -> bank.seat("bob", 102 + by, 105 + by)).await();
+      flow.callTask("seat", Bank.class, bank -> bank.seat("cat", 106 + by, 109 + by)).await();
     };
     advance(3, List.of("ann", "bob", "cat"), raised.apply(0L));
 
@@ -189,7 +188,8 @@ class InputOrderTest {
   void aRaisedFeeDoesNotHideNumbersThatRotate() {
     List<String> persons = List.of("ann", "bob", "cat");
     BiFunction<List<Long>, Long, BiConsumer<Flow, Terms>> seating = (seats, fee) -> (flow, terms) -> persons.forEach(
-        name -> flow.task("seat", Bank.class, bank -> bank.seat(name, seats.get(persons.indexOf(name)), fee)).await());
+        name -> flow.callTask("seat", Bank.class, bank -> bank.seat(name, seats.get(persons.indexOf(name)), fee))
+            .await());
     advance(3, persons, seating.apply(List.of(5L, 6L, 7L), 1_500L));
 
     assertThat(advance(9, persons, seating.apply(List.of(6L, 7L, 5L), 1_700L)).row.state).isEqualTo(BLOCKED);

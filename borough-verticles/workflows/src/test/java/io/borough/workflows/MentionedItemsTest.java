@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
+import io.borough.testing.InferredRow;
 import io.borough.testing.UnitTest;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
@@ -15,12 +16,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
-import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -29,9 +26,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A run begins anew, as after a restore, and its loop has the items only within longer texts or as keys of maps. */
 @UnitTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class MentionedItemsTest {
-  private static final Run.Moment NOW = new Run.Moment(Instant.EPOCH, 1, RunRow.LEVEL_13, step -> { });
+  private static final Run.Moment NOW = new Run.Moment(Instant.EPOCH, 1, step -> { });
   private static final Signal<Payroll> APPROVED = Signal.of("approved", Payroll.class);
   private static final Payroll NOBODY = listOf();
 
@@ -88,12 +84,12 @@ class MentionedItemsTest {
 
   /** Returns what the ids of the payments follow from. The task "ask" has the outcome as its result. */
   private static <T> List<String> causes(Payroll input, T outcome, BiConsumer<Flow, Payroll> method) {
-    WorkflowDeclaration<Payroll, Void> code = WorkflowDeclaration.of(Payroll.class, Void.class, (flow, payroll) -> {
+    WorkflowDeclaration<Payroll, Void> code = WorkflowDeclaration.named(Payroll.class, Void.class, (flow, payroll) -> {
       method.accept(flow, payroll);
       return null;
     }).signals(APPROVED);
-    Run<Payroll, Void> run = new Run<>(code, () -> input, Run.rowOfNew(code, "id", Instant.EPOCH), new TreeMap<>());
-    run.row.level = RunRow.LEVEL_13;
+    RunRow row = RunRow.read(InferredRow.IDS_BY_ARGUMENTS.of("id", Instant.EPOCH));
+    Run<Payroll, Void> run = new Run<>(code, () -> input, row, new TreeMap<>());
     run.signal(APPROVED.name(), Json.encodeToBuffer(outcome));
     run.advance(NOW);
     while (!run.open().isEmpty()) {
@@ -109,13 +105,13 @@ class MentionedItemsTest {
     return causes(source == Source.INPUT ? payroll : NOBODY, payroll, (flow, input) -> method.accept(flow,
         switch (source) {
           case INPUT -> input;
-          case RESULT -> flow.task("ask", Bank.class, Bank::payroll).await();
+          case RESULT -> flow.callTask("ask", Bank.class, Bank::payroll).await();
           case SIGNAL -> flow.signal(APPROVED).await();
         }));
   }
 
   private static void pay(Flow flow, String account, String token) {
-    flow.task("pay", Bank.class, bank -> bank.pay(account, "May", token));
+    flow.callTask("pay", Bank.class, bank -> bank.pay(account, "May", token));
   }
 
   private static void assertKeepIdsInAnotherOrder(Source source, Payroll payroll, List<String> order,
@@ -145,7 +141,7 @@ class MentionedItemsTest {
   @EnumSource
   void aTaskThatHasItsItemAsTheKeyOfAMapKeepsItsIdInAnotherOrder(Source source) {
     assertKeepIdsInAnotherOrder(source, mapOf("ann", "bob"), List.of("ann", "bob"),
-        (flow, person) -> flow.task("pay", Bank.class, bank -> bank.payAll(Map.of(person, 100L), "May")));
+        (flow, person) -> flow.callTask("pay", Bank.class, bank -> bank.payAll(Map.of(person, 100L), "May")));
   }
 
   @ParameterizedTest
@@ -153,7 +149,7 @@ class MentionedItemsTest {
   void aTaskThatHasTheWholeCollectionBesideItsItemKeepsItsIdInAnotherOrder(Source source) {
     Payroll payroll = mapOf("ann", "bob");
     assertKeepIdsInAnotherOrder(source, payroll, List.of("ann", "bob"),
-        (flow, person) -> flow.task("pay", Bank.class, bank -> bank.payOneOf("acct" + person, payroll)));
+        (flow, person) -> flow.callTask("pay", Bank.class, bank -> bank.payOneOf("acct" + person, payroll)));
   }
 
   @ParameterizedTest
@@ -183,7 +179,8 @@ class MentionedItemsTest {
   void thePersonsWhoRemainInAResultKeepTheirIds() {
     for (String prefix : List.of("", "acct")) {
       Function<List<String>, List<String>> causesOf = unpaid -> causes(NOBODY, unpaid, (flow, input) ->
-          flow.task("ask", Bank.class, Bank::unpaid).await().forEach(person -> pay(flow, prefix + person, "token")));
+          flow.callTask("ask", Bank.class, Bank::unpaid).await()
+              .forEach(person -> pay(flow, prefix + person, "token")));
       List<String> first = causesOf.apply(List.of("ann", "bob", "cat"));
 
       assertThat(causesOf.apply(List.of("bob", "cat"))).isEqualTo(first.subList(1, 3));
@@ -213,7 +210,7 @@ class MentionedItemsTest {
   void aQuantityNamesNoItem() {
     assertThat(Stream.of("tok_1", "tok_2").map(token -> causes(NOBODY, List.of(new Line("pen", 1), new Line("ink", 12)),
         (flow, input) -> {
-          flow.task("ask", Bank.class, Bank::lines).await();
+          flow.callTask("ask", Bank.class, Bank::lines).await();
           pay(flow, "card", token);
         })).collect(Collectors.toSet())).hasSize(1);
   }
@@ -224,35 +221,11 @@ class MentionedItemsTest {
       Function<List<String>, List<String>> causesOf = persons -> causes(listOf("ann", "bob"), listOf("payment", "fee"),
           (flow, input) -> persons.forEach(person -> {
             pay(flow, prefix + person, "Your payment");
-            flow.task("ask", Bank.class, Bank::payroll).await();
+            flow.callTask("ask", Bank.class, Bank::payroll).await();
           }));
       List<String> first = causesOf.apply(List.of("ann", "bob"));
 
       assertThat(causesOf.apply(List.of("bob", "ann"))).containsExactly(first.get(1), first.get(0));
-    }
-  }
-
-  interface Cashier {
-    Future<Void> hand(String person);
-  }
-
-  @Test
-  void anIdThatFollowsItsArgumentsIsLoggedOnce() {
-    List<String> lines = new CopyOnWriteArrayList<>();
-    Logger log = Logger.getLogger("io.borough.workflows.impl.inferred.IdWarnings");
-    log.setFilter(line -> line.getMessage().contains("Cashier.hand") && lines.add(line.getMessage()));
-    Consumer<UnaryOperator<String>> loop = nameOf ->
-        causes(Source.INPUT, mapOf("ann", "bob", "cat"), (flow, got) -> got.ibans().keySet().forEach(person ->
-            flow.task(nameOf.apply(person), Cashier.class, cashier -> cashier.hand(person))));
-    try {
-      loop.accept(person -> "pay-" + person);
-      assertThat(lines).isEmpty();
-
-      loop.accept(person -> "pay");
-      assertThat(lines).singleElement().asString().contains("WorkflowDeclaration.named", "taskIdsByArguments(false)")
-          .doesNotContain("bob");
-    } finally {
-      log.setFilter(null);
     }
   }
 
@@ -262,15 +235,15 @@ class MentionedItemsTest {
     for (Payroll payroll : List.of(listOf("ann"), listOf("aaron", "bob", "ann"), mapOf("ann"), mapOf("ann", "bob"))) {
       for (String account : List.of("ann", "acctann", "DE01")) {
         assertThat(causes(source, payroll, (flow, got) ->
-            flow.task("pay-ann", Bank.class, bank -> bank.pay(account, got.month(), "token"))))
+            flow.callTask("pay-ann", Bank.class, bank -> bank.pay(account, got.month(), "token"))))
             .as("%s of %s", account, payroll).containsExactly("pay-ann");
       }
     }
   }
 
   private static List<String> causesOfLines(Function<Line, String> nameOf, Line... lines) {
-    return causes(NOBODY, List.of(lines), (flow, input) -> flow.task("ask", Bank.class, Bank::lines).await()
-        .forEach(line -> flow.task(nameOf.apply(line), Bank.class, bank -> bank.payIban(line.article()))));
+    return causes(NOBODY, List.of(lines), (flow, input) -> flow.callTask("ask", Bank.class, Bank::lines).await()
+        .forEach(line -> flow.callTask(nameOf.apply(line), Bank.class, bank -> bank.payIban(line.article()))));
   }
 
   @Test
@@ -308,7 +281,7 @@ class MentionedItemsTest {
   @Test
   void theKeysAndValuesOfAJsonObjectNameNoItem() {
     assertThat(Stream.of("old", "new").map(token -> causes(NOBODY, JsonObject.of("token", token, "type", "Bearer"),
-        (flow, input) -> pay(flow, "type/7", flow.task("ask", Bank.class, Bank::login).await().getString("token"))))
+        (flow, input) -> pay(flow, "type/7", flow.callTask("ask", Bank.class, Bank::login).await().getString("token"))))
         .collect(Collectors.toSet())).hasSize(1);
   }
 }

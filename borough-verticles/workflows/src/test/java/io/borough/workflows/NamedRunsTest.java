@@ -7,7 +7,6 @@ import static io.borough.workflows.WorkflowState.CANCELLED;
 import static io.borough.workflows.WorkflowState.RUNNING;
 import static io.borough.workflows.WorkflowState.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.HandlerException;
 import io.borough.testing.UnitTest;
@@ -305,12 +304,12 @@ class NamedRunsTest {
   }
 
   @Test
-  void aRunThatHasBegunUnderTheDeprecatedRulesKeepsThem() {
+  void anInferredRunKeepsItsRules() {
     BiFunction<Flow, String, String> repeating = (flow, input) -> {
       List.of("ann", "bob").forEach(person -> flow.callTask("pay", Bank.class, bank -> bank.pay(person, 5)).await());
       return "paid";
     };
-    RunInMemory memory = new RunInMemory(repeating);
+    RunInMemory memory = RunInMemory.inferred(repeating);
 
     memory.load(named(repeating));
     succeed(memory, 1);
@@ -320,7 +319,6 @@ class NamedRunsTest {
     assertThat(memory.state()).isEqualTo(SUCCEEDED);
   }
 
-  /** NamedRunsOnReleaseTest has a real node of that release. */
   @Test
   void aRunIsStillNamedAfterTheReleaseOfLevel13HasWrittenIt() {
     RunInMemory memory = new RunInMemory(payroll("ann", "ann"));
@@ -335,10 +333,5 @@ class NamedRunsTest {
     assertThat(calls(memory)).containsExactly("pay[\"ann\",5]");
     assertThat(memory.run.row.blockedBy.message()).contains("two steps have the name pay-ann");
     assertThat(row.getBoolean("idsByPosition")).as("whether the release gives it ids by names").isTrue();
-  }
-
-  @Test
-  void idsByArgumentsAreRefused() {
-    assertThatThrownBy(() -> named(BROKEN).taskIdsByArguments(true)).isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -14,6 +14,7 @@ import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Deploy;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
+import io.borough.testing.InferredRow;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.Test;
  */
 @NodeTest
 @BoroughTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class PinnedIdsTest {
   private static final Signal<String> PAYEE = Signal.of("payee", String.class);
   private static final Map<String, List<String>> IDS = new ConcurrentHashMap<>(); // by the partition of the first run
@@ -72,8 +72,18 @@ class PinnedIdsTest {
   }
 
   static final class PayrollActor extends WorkflowActor<Job, String> implements Payroll {
-    PayrollActor(WorkflowDeclaration<Job, String> declaration) {
+    private final InferredRow stored; // null for named runs
+
+    PayrollActor(WorkflowDeclaration<Job, String> declaration, InferredRow stored) {
       super(declaration.signals(PAYEE));
+      this.stored = stored;
+    }
+
+    /** The child of an inferred run is a new run, and so is named. */
+    @Override
+    public Future<Void> start(Job job) {
+      return stored == null || turn().partition().endsWith("-child") ? super.start(job)
+          : stored.start(this, turn(), job);
     }
 
     @Override
@@ -116,21 +126,22 @@ class PinnedIdsTest {
   }
 
   private static void pay(Flow flow, String name, String account) {
-    flow.task(name, Bank.class, bank -> bank.pay(account, 5)).undo(bank -> bank.refund(account)).await();
+    flow.callTask(name, Bank.class, bank -> bank.pay(account, 5)).undo(bank -> bank.refund(account)).await();
   }
 
   @Deploy
   static Future<?> deploy(Borough node) {
-    WorkflowDeclaration<Job, String> of = WorkflowDeclaration.of(Job.class, String.class, PinnedIdsTest::run);
     WorkflowDeclaration<Job, String> named = WorkflowDeclaration.named(Job.class, String.class, PinnedIdsTest::run);
     node.tasks(Bank.class, Teller::new, new TaskOptions());
     return Future.all(node.deployService("starter/*", Starter.class, StarterActor::new, new ActorOptions()),
-        deploy(node, "of/*", of), deploy(node, "position/*", of.taskIdsByArguments(false)),
-        deploy(node, "named/*", named), deploy(node, "alone/*", named.keysByName()));
+        deploy(node, "of/*", named, InferredRow.IDS_BY_ARGUMENTS),
+        deploy(node, "position/*", named, InferredRow.IDS_BY_POSITION),
+        deploy(node, "named/*", named, null), deploy(node, "alone/*", named.keysByName(), null));
   }
 
-  private static Future<String> deploy(Borough node, String pattern, WorkflowDeclaration<Job, String> declaration) {
-    return node.deployService(pattern, Payroll.class, () -> new PayrollActor(declaration), new ActorOptions());
+  private static Future<String> deploy(Borough node, String pattern, WorkflowDeclaration<Job, String> declaration,
+      InferredRow stored) {
+    return node.deployService(pattern, Payroll.class, () -> new PayrollActor(declaration, stored), new ActorOptions());
   }
 
   @BeforeEach

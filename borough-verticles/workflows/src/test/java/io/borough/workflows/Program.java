@@ -5,7 +5,9 @@ import io.borough.testing.Values;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 
 /** A generated workflow. Its text shows all its statements. */
@@ -19,79 +21,92 @@ record Program(List<Statement> statements) implements BiFunction<Flow, String, S
     Future<Void> revert(String result);
   }
 
+  /**
+   * One call of the method.
+   *
+   * @param unawaited the steps that have begun, and that the method has not awaited
+   * @param uses counts the tasks and calls by their names
+   */
+  record Pass(List<Step<?>> unawaited, Map<String, Integer> uses, boolean repeatsNames) {
+    String stepFor(String name) {
+      int use = uses.merge(name, 1, Integer::sum);
+      return use == 1 || repeatsNames ? name : name + "-again-" + use;
+    }
+  }
+
   interface Statement {
-    /** Runs the statement. The list has the steps that have begun, and that the method has not awaited. */
-    void run(Flow flow, List<Step<?>> unawaited);
+    void run(Flow flow, Pass pass);
   }
 
   record Effect(String name, boolean isTask, boolean awaits) implements Statement {
     @Override
-    public void run(Flow flow, List<Step<?>> unawaited) {
-      UndoableStep<Worker, String> step = isTask ? flow.callTask(name, Worker.class, worker -> worker.work(name))
-          : flow.call(name, Worker.class, "worker/1", worker -> worker.work(name));
+    public void run(Flow flow, Pass pass) {
+      String given = pass.stepFor(name);
+      UndoableStep<Worker, String> step = isTask ? flow.callTask(given, Worker.class, worker -> worker.work(name))
+          : flow.call(given, Worker.class, "worker/1", worker -> worker.work(name));
       if (name.startsWith(UNDOABLE)) {
         step.undo((worker, result) -> worker.revert(result));
       }
       if (awaits) {
         step.await();
       } else {
-        unawaited.add(step);
+        pass.unawaited.add(step);
       }
     }
   }
 
   record Sleep() implements Statement {
     @Override
-    public void run(Flow flow, List<Step<?>> unawaited) {
-      unawaited.add(flow.sleep("sleep", Duration.ofHours(1)));
+    public void run(Flow flow, Pass pass) {
+      pass.unawaited.add(flow.sleep("sleep", Duration.ofHours(1)));
     }
   }
 
   record AwaitAll() implements Statement {
     @Override
-    public void run(Flow flow, List<Step<?>> unawaited) {
-      while (!unawaited.isEmpty()) {
-        unawaited.remove(0).await();
+    public void run(Flow flow, Pass pass) {
+      while (!pass.unawaited.isEmpty()) {
+        pass.unawaited.remove(0).await();
       }
     }
   }
 
   record Commit() implements Statement {
     @Override
-    public void run(Flow flow, List<Step<?>> unawaited) {
+    public void run(Flow flow, Pass pass) {
       flow.commit("commit");
     }
   }
 
   record Fail() implements Statement {
     @Override
-    public void run(Flow flow, List<Step<?>> unawaited) {
+    public void run(Flow flow, Pass pass) {
       throw new HandlerException(400, "GIVEN_UP", "the method gives up");
     }
   }
 
   record IfSignalled(Program then, Program otherwise) implements Statement {
     @Override
-    public void run(Flow flow, List<Step<?>> unawaited) {
-      (flow.signal(RunInMemory.NOTE, Duration.ofHours(1)).await().isPresent() ? then : otherwise).run(flow, unawaited);
+    public void run(Flow flow, Pass pass) {
+      (flow.signal(RunInMemory.NOTE, Duration.ofHours(1)).await().isPresent() ? then : otherwise).run(flow, pass);
     }
   }
 
   record Twice(Program body) implements Statement {
     @Override
-    public void run(Flow flow, List<Step<?>> unawaited) {
-      body.run(flow, unawaited);
-      body.run(flow, unawaited);
+    public void run(Flow flow, Pass pass) {
+      body.run(flow, pass);
+      body.run(flow, pass);
     }
   }
 
   record Try(Program body, Program handler) implements Statement {
     @Override
-    public void run(Flow flow, List<Step<?>> unawaited) {
+    public void run(Flow flow, Pass pass) {
       try {
-        body.run(flow, unawaited);
+        body.run(flow, pass);
       } catch (HandlerException refusal) {
-        handler.run(flow, unawaited);
+        handler.run(flow, pass);
       }
     }
   }
@@ -128,11 +143,20 @@ record Program(List<Statement> statements) implements BiFunction<Flow, String, S
 
   @Override
   public String apply(Flow flow, String input) {
-    run(flow, new ArrayList<>());
+    return call(flow, false);
+  }
+
+  /** Returns the method for an inferred run, whose tasks and calls may share their names. */
+  BiFunction<Flow, String, String> repeatingNames() {
+    return (flow, _) -> call(flow, true);
+  }
+
+  private String call(Flow flow, boolean repeatsNames) {
+    run(flow, new Pass(new ArrayList<>(), new HashMap<>(), repeatsNames));
     return "result";
   }
 
-  private void run(Flow flow, List<Step<?>> unawaited) {
-    statements.forEach(statement -> statement.run(flow, unawaited));
+  private void run(Flow flow, Pass pass) {
+    statements.forEach(statement -> statement.run(flow, pass));
   }
 }

@@ -1,9 +1,8 @@
 package io.borough.workflows;
 
 import static io.borough.workflows.RunInMemory.NOTE;
-import static io.borough.workflows.RunInMemory.declare;
+import static io.borough.workflows.RunInMemory.named;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.testing.UnitTest;
 import java.util.ArrayList;
@@ -13,7 +12,7 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Programs under the deprecated rules that were right on the release with feature level 12. */
+/** Inferred runs of programs that were right on the release with feature level 12. */
 @UnitTest
 class ProgramsOfLevel12Test {
   private static BiFunction<Flow, String, String> sideBySide(List<Integer> amounts) {
@@ -40,7 +39,7 @@ class ProgramsOfLevel12Test {
   @Test
   void paymentsSideBySideOfWhichSomeAreEqualMayComeInAnotherOrder() {
     List<Integer> amounts = new ArrayList<>(IntStream.range(0, 40).map(i -> 100 + i % 7).boxed().toList());
-    RunInMemory memory = new RunInMemory(sideBySide(List.copyOf(amounts)));
+    RunInMemory memory = RunInMemory.inferred(sideBySide(List.copyOf(amounts)));
     List.copyOf(memory.begun).forEach(step -> memory.succeed(step.row(), step.call().arguments().toString()));
 
     Collections.reverse(amounts);
@@ -52,22 +51,16 @@ class ProgramsOfLevel12Test {
 
   @Test
   void rewordedStepsOfOneNameGoOnOnlyIfTheyAreMatchedByPosition() {
-    RunInMemory memory = new RunInMemory(reminders("pay"));
+    RunInMemory memory = RunInMemory.inferred(reminders("pay"));
     memory.succeed(memory.underWay.get(0));
     memory.succeed(memory.underWay.get(0));
     memory.load(reminders("please pay"));
     memory.signal("paid");
     assertThat(memory.state()).isEqualTo(WorkflowState.BLOCKED);
 
-    memory.load(declare(reminders("please pay")).matchStepsByPosition());
+    memory.load(named(reminders("please pay")).matchStepsByPosition());
     memory.retry();
 
     assertThat(memory.written.result).isEqualTo("paid");
-  }
-
-  @Test
-  void matchingByPositionExcludesBlockingOnChanges() {
-    assertThatThrownBy(() -> declare(reminders("pay")).blockOnChangedArguments().matchStepsByPosition())
-        .isInstanceOf(IllegalArgumentException.class);
   }
 }

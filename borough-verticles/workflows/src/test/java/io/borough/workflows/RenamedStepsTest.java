@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.ServiceCall;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A workflow may change to {@code callTask}, {@code callPlain} and {@code callVoid} while it has open runs. */
+/** A workflow may change to {@code callPlain} and {@code callVoid} while it has open runs. */
 @UnitTest
 class RenamedStepsTest {
   interface Shop {
@@ -24,11 +22,10 @@ class RenamedStepsTest {
   }
 
   /** An overload of {@code call} for plain results would make its lambdas and method references ambiguous. */
-  @SuppressWarnings("deprecation") // Flow.task
   private static String released(Flow flow, String item) {
     String quote = flow.call("quote", Shop.class, "shop", Shop::quote).await();
     String again = flow.call("again", Shop.class, "shop", shop -> shop.quote()).await();
-    String paid = flow.task("pay", Shop.class, shop -> shop.pay(5)).undo(shop -> shop.pay(-5)).await();
+    String paid = flow.callTask("pay", Shop.class, shop -> shop.pay(5)).undo(shop -> shop.pay(-5)).await();
     String held = flow.call("hold", Shop.class, "shop", ServiceCall.plain(shop -> shop.reserve(item))).await();
     flow.call("note", Shop.class, "shop", ServiceCall.plainVoid(shop -> shop.note(held))).await();
     return quote + again + paid + held;
@@ -46,15 +43,13 @@ class RenamedStepsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aRunStoresTheSameBytesAtWhicheverStepItsCodeChanges(boolean isNamed) {
-    Function<BiFunction<Flow, String, String>, WorkflowDeclaration<String, String>> declare =
-        isNamed ? RunInMemory::named : RunInMemory::declare;
     for (int change = 0; change < 5; change++) {
-      RunInMemory kept = new RunInMemory(declare.apply(RenamedStepsTest::released));
-      RunInMemory changed = new RunInMemory(declare.apply(RenamedStepsTest::released));
+      RunInMemory kept = RunInMemory.of(isNamed, RenamedStepsTest::released);
+      RunInMemory changed = RunInMemory.of(isNamed, RenamedStepsTest::released);
       for (int step = 0; step < 5; step++) {
         if (step == change) {
-          kept.load(declare.apply(RenamedStepsTest::released));
-          changed.load(declare.apply(RenamedStepsTest::renamed));
+          kept.load(RenamedStepsTest::released);
+          changed.load(RenamedStepsTest::renamed);
         }
         kept.succeed(kept.underWay.get(0));
         changed.succeed(changed.underWay.get(0));

@@ -1,6 +1,7 @@
 package io.borough.workflows;
 
 import io.borough.error.HandlerException;
+import io.borough.testing.InferredRow;
 import io.borough.workflows.Replay.NewStep;
 import io.borough.workflows.impl.Inbox;
 import io.borough.workflows.impl.RunRow;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /** Gives a run its events without a node, and keeps the entries and the work that its turns would write. */
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 final class RunInMemory {
   static final Signal<String> NOTE = Signal.of("note", String.class);
   static final Signal<String> OTHER = Signal.of("other", String.class);
@@ -34,16 +34,25 @@ final class RunInMemory {
 
   /** Starts a run. */
   RunInMemory(BiFunction<Flow, String, String> method) {
-    this(declare(method));
+    this(named(method));
   }
 
   RunInMemory(WorkflowDeclaration<String, String> code) {
-    run = new Run<>(code, () -> "input", Run.rowOfNew(code, "id", START), entries);
+    this(code, Run.rowOfNew(code, "id", START));
+  }
+
+  private RunInMemory(WorkflowDeclaration<String, String> code, RunRow row) {
+    run = new Run<>(code, () -> "input", row, entries);
     advance();
   }
 
-  static WorkflowDeclaration<String, String> declare(BiFunction<Flow, String, String> method) {
-    return WorkflowDeclaration.of(String.class, String.class, method).signals(NOTE, OTHER);
+  /** Continues a stored run that has no step yet, and whose rules are inferred. */
+  static RunInMemory inferred(BiFunction<Flow, String, String> method) {
+    return new RunInMemory(named(method), RunRow.read(InferredRow.OF_LEVEL_12.of("id", START)));
+  }
+
+  static RunInMemory of(boolean isNamed, BiFunction<Flow, String, String> method) {
+    return isNamed ? new RunInMemory(method) : inferred(method);
   }
 
   static WorkflowDeclaration<String, String> named(BiFunction<Flow, String, String> method) {
@@ -52,7 +61,7 @@ final class RunInMemory {
 
   /** Reads the run from its entries, as an actor with this code does. */
   void load(BiFunction<Flow, String, String> method) {
-    load(declare(method));
+    load(named(method));
   }
 
   void load(WorkflowDeclaration<String, String> code) {
@@ -134,7 +143,7 @@ final class RunInMemory {
   }
 
   private Run.Moment moment() {
-    return new Run.Moment(now(), turns + 1, RunRow.LEVEL_13, step -> { });
+    return new Run.Moment(now(), turns + 1, step -> { });
   }
 
   private void advance() {

@@ -31,9 +31,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The decisions of {@link Run} and {@link Replay}, without nodes. */
 @UnitTest
@@ -42,14 +47,15 @@ class RunTest {
   private static final int STEPS = 3;
   private static final int PROGRAMS = 40;
 
-  @Test
-  void inEveryScheduleEachSuccessIsKeptOrUndoneOnceAndTheLastFirst() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void inEveryScheduleEachSuccessIsKeptOrUndoneOnceAndTheLastFirst(boolean isNamed) {
     Trials.run(PROGRAMS, values -> {
       Program program = Program.generate(values, STEPS);
       Map<String, String> paths = new HashMap<>();
       List<List<Integer>> schedules = new ArrayList<>(List.of(List.of()));
       while (!schedules.isEmpty()) {
-        Play play = new Play(program, values.bool());
+        Play play = new Play(program, isNamed, values.bool());
         try {
           play.follow(schedules.remove(schedules.size() - 1), schedules);
           play.checkUndos();
@@ -63,7 +69,7 @@ class RunTest {
 
   /** One run of a program, with its own account of what has happened. */
   private static final class Play {
-    private final Program program;
+    private final BiFunction<Flow, String, String> method;
     private final boolean evicts;
     private final RunInMemory memory;
     private final List<String> history = new ArrayList<>();
@@ -73,10 +79,10 @@ class RunTest {
 
     private record Event(String name, Runnable action) {}
 
-    Play(Program program, boolean evicts) {
-      this.program = program;
+    Play(Program program, boolean isNamed, boolean evicts) {
+      this.method = isNamed ? program : program.repeatingNames();
       this.evicts = evicts;
-      this.memory = new RunInMemory(program);
+      this.memory = RunInMemory.of(isNamed, method);
     }
 
     /** Makes the given choices and then always the first, and adds each choice that it passes over as a schedule. */
@@ -136,7 +142,7 @@ class RunTest {
     private void happen(Event event) {
       history.add(event.name());
       if (evicts) {
-        memory.load(program);
+        memory.load(method);
       }
       boolean hadStopped = memory.run.hasStopped();
       int before = memory.begun.size();
@@ -188,13 +194,13 @@ class RunTest {
   }
 
   @Test
-  void insertedRemovedAndSwappedStepsBlockARunUntilItsCodeIsBack() {
+  void insertedRemovedAndSwappedStepsBlockAnInferredRunUntilItsCodeIsBack() {
     Trials.run(100, values -> {
       List<Statement> statements = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
         statements.add(Program.effect(values, "-" + i));
       }
-      RunInMemory memory = new RunInMemory(new Program(statements));
+      RunInMemory memory = RunInMemory.inferred(new Program(statements));
       for (int i = values.between(0, 4); i > 0; i--) {
         memory.succeed(memory.underWay.get(values.between(0, memory.underWay.size() - 1)));
       }
@@ -231,14 +237,18 @@ class RunTest {
     assertEquals(steps, SavedRuns.stepsIn(memory.entries).size());
   }
 
-  private static UndoableStep<Worker, String> work(Flow flow, String argument) {
-    return flow.callTask("work", Worker.class, worker -> worker.work(argument));
+  private static UndoableStep<Worker, String> work(Flow flow, String name, String argument) {
+    return flow.callTask(name, Worker.class, worker -> worker.work(argument));
   }
 
   /** Runs a method that begins with one undoable step, which succeeds. */
   private static RunInMemory afterOneStep(Consumer<Flow> rest) {
-    RunInMemory memory = new RunInMemory((flow, input) -> {
-      work(flow, input).undo((worker, result) -> worker.revert(result)).await();
+    return afterOneStep(true, rest);
+  }
+
+  private static RunInMemory afterOneStep(boolean isNamed, Consumer<Flow> rest) {
+    RunInMemory memory = RunInMemory.of(isNamed, (flow, input) -> {
+      work(flow, "work", input).undo((worker, result) -> worker.revert(result)).await();
       rest.accept(flow);
       return "result";
     });
@@ -247,7 +257,11 @@ class RunTest {
   }
 
   private static void assertBlocksAndCanBeUndone(String reason, Consumer<Flow> rest) {
-    RunInMemory memory = afterOneStep(rest);
+    assertBlocksAndCanBeUndone(reason, afterOneStep(true, rest));
+    assertBlocksAndCanBeUndone(reason, afterOneStep(false, rest));
+  }
+
+  private static void assertBlocksAndCanBeUndone(String reason, RunInMemory memory) {
     assertBlocked(reason, 1, memory);
     memory.cancel();
     memory.finish();
@@ -257,12 +271,12 @@ class RunTest {
 
   @Test
   void aMethodThatCatchesItsSuspensionBeginsNoStep() {
-    List<Consumer<Flow>> handlers = List.of(Flow::id, flow -> work(flow, "instead").await(), flow -> {
+    List<Consumer<Flow>> handlers = List.of(Flow::id, flow -> work(flow, "instead", "").await(), flow -> {
       throw new HandlerException(500, "WRAPPED", "something has failed");
     });
     handlers.forEach(handler -> assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> {
       try {
-        work(flow, "guarded").await();
+        work(flow, "guarded", "").await();
       } catch (Throwable e) {
         handler.accept(flow);
       }
@@ -273,9 +287,9 @@ class RunTest {
   void aStepInFinallyBeginsNoStep() {
     assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> {
       try {
-        work(flow, "guarded").await();
+        work(flow, "guarded", "").await();
       } finally {
-        work(flow, "clean up");
+        work(flow, "clean up", "");
       }
     });
   }
@@ -283,11 +297,12 @@ class RunTest {
   @Test
   void aMethodThatThrowsOrMisnamesAStepBeginsNoStep() {
     assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> {
-      work(flow, "before the bug");
+      work(flow, "before the bug", "");
       throw new IllegalStateException("a bug");
     });
-    List.of("", "a#2", "a\n", "x".repeat(49))
-        .forEach(name -> assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> flow.sleep(name, Duration.ZERO)));
+    assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> flow.sleep("", Duration.ZERO));
+    List.of("a#2", "a\n", "x".repeat(49)).forEach(name -> // a named run stores a hash of such a name
+        assertBlocksAndCanBeUndone("FAULTY_CODE", afterOneStep(false, flow -> flow.sleep(name, Duration.ZERO))));
     assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> flow.signal(Signal.of("undeclared", String.class)));
   }
 
@@ -325,42 +340,48 @@ class RunTest {
       throw new IOException("a checked exception");
     });
     for (BlockingRun<Worker> undo : undos) {
-      RunInMemory memory = new RunInMemory((flow, input) -> work(flow, input).undo(undo).await());
-      memory.cancel();
-      memory.finish();
-      assertBlocked("FAULTY_CODE", 1, memory);
+      BiFunction<Flow, String, String> method = (flow, input) -> work(flow, "work", input).undo(undo).await();
+      RunInMemory named = new RunInMemory(method);
+      RunInMemory inferred = RunInMemory.inferred(method);
+      for (RunInMemory memory : List.of(named, inferred)) {
+        memory.cancel();
+        memory.finish();
+      }
+      assertEquals("UNDO_REFUSED", named.run.row.blockedBy.reason());
+      assertEquals(1, named.begun.size());
+      assertBlocked("FAULTY_CODE", 1, inferred);
     }
   }
 
   @Test
   void aRefusalThatNobodyAwaitsFailsTheRun() {
-    RunInMemory memory = afterOneStep(flow -> work(flow, "forgotten"));
+    RunInMemory memory = afterOneStep(flow -> work(flow, "forgotten", ""));
     memory.refuse(memory.underWay.get(0));
     memory.finish();
 
     assertEquals(FAILED, memory.state());
-    assertEquals("work#2", memory.run.row.failure.step());
+    assertEquals("forgotten", memory.run.row.failure.step());
   }
 
-  private static Consumer<Flow> times(int count, Consumer<Flow> step) {
-    return flow -> Collections.nCopies(count, flow).forEach(step);
+  private static Consumer<Flow> times(int count, BiConsumer<Flow, String> step) {
+    return flow -> IntStream.range(0, count).forEach(i -> step.accept(flow, "step-" + i));
   }
 
   @Test
   void aRunHasAThousandStepsAndAHundredOpenOnes() {
-    assertEquals(SUCCEEDED, afterOneStep(times(999, flow -> flow.commit("step"))).state());
-    assertBlocksAndCanBeUndone("BOUND_PASSED", times(1_000, flow -> flow.commit("step")));
-    assertEquals(100, afterOneStep(times(100, flow -> work(flow, ""))).underWay.size());
-    assertBlocksAndCanBeUndone("BOUND_PASSED", times(101, flow -> work(flow, "")));
+    assertEquals(SUCCEEDED, afterOneStep(times(999, Flow::commit)).state());
+    assertBlocksAndCanBeUndone("BOUND_PASSED", times(1_000, Flow::commit));
+    assertEquals(100, afterOneStep(times(100, (flow, name) -> work(flow, name, ""))).underWay.size());
+    assertBlocksAndCanBeUndone("BOUND_PASSED", times(101, (flow, name) -> work(flow, name, "")));
   }
 
   @Test
   void theBytesOfArgumentsOutcomesAndTheResultAreBounded() {
     String large = "x".repeat(60_000);
-    assertBlocksAndCanBeUndone("BOUND_PASSED", times(35, flow -> work(flow, large)));
+    assertBlocksAndCanBeUndone("BOUND_PASSED", times(35, (flow, name) -> work(flow, name, large)));
     assertBlocked("BOUND_PASSED", 0, new RunInMemory((flow, input) -> large.repeat(5)));
 
-    RunInMemory memory = afterOneStep(times(20, flow -> work(flow, "").await()));
+    RunInMemory memory = afterOneStep(times(20, (flow, name) -> work(flow, name, "").await()));
     while (!memory.underWay.isEmpty()) {
       memory.succeed(memory.underWay.get(0), large);
     }
@@ -371,10 +392,10 @@ class RunTest {
   void aSignalTooManyIsRefusedAndTheOthersAreTakenInOrder() {
     List<String> taken = new ArrayList<>();
     RunInMemory memory = afterOneStep(flow -> {
-      work(flow, "").await();
+      work(flow, "before", "").await();
       taken.clear();
-      times(3, same -> taken.add(flow.signal(RunInMemory.NOTE).await())).accept(flow);
-      work(flow, "").await();
+      times(3, (_, _) -> taken.add(flow.signal(RunInMemory.NOTE).await())).accept(flow);
+      work(flow, "after", "").await();
     });
     for (int i = 0; i < 1_000; i++) {
       memory.signal("s" + i);
@@ -386,15 +407,40 @@ class RunTest {
     memory.signal("fits again");
   }
 
-  @Test
-  void aRunIsStoredAsTheseBytes() {
-    RunInMemory memory = afterOneStep(flow -> {
+  private static String storedBytes(boolean isNamed) {
+    RunInMemory memory = afterOneStep(isNamed, flow -> {
       flow.signal(RunInMemory.NOTE, Duration.ofHours(1)).await();
       flow.call("ask", Worker.class, "worker/1", worker -> worker.work("")).await();
     });
     memory.signal("text");
     memory.refuse(memory.underWay.get(0));
+    return memory.entries.entrySet().stream().map(entry -> entry.getKey() + " " + entry.getValue())
+        .collect(Collectors.joining("\n"));
+  }
 
+  @Test
+  void aRunIsStoredAsTheseBytes() {
+    assertEquals("""
+        :run {"format":1,"id":"id","version":1,"state":"UNDOING","number":4,"started":"2030-01-01T00:00:00Z",\
+        "open":["work#undo"],"failure":{"step":"ask","status":409,"reason":"NO","message":"refused"},\
+        "level":1000,"idsByPosition":true}
+        :signal.note/0001 "text"
+        :steps/0001 {"name":"work","kind":"TASK","method":"Worker.work","state":"SUCCEEDED",\
+        "began":"2030-01-01T00:00:00Z","revision":1,"ended":"2030-01-01T00:00:01Z","undoable":true,\
+        "digest":"f23c18dcb460f68a018029f40b818b6b","undoService":"io.borough.workflows.Program$Worker",\
+        "undoMethod":"revert","undoDigest":"fcc6f95d95b7da9ae217e5e25a5b1329","undoArguments":"[\\"work\\"]",\
+        "result":"work"}
+        :steps/0002 {"name":"note","kind":"SIGNAL","state":"SUCCEEDED","began":"2030-01-01T00:00:01Z","revision":2,\
+        "until":"2030-01-01T01:00:01Z","ended":"2030-01-01T00:00:02Z","signal":1}
+        :steps/0003 {"name":"ask","kind":"CALL","method":"work","partition":"worker/1","state":"REFUSED",\
+        "began":"2030-01-01T00:00:02Z","revision":3,"ended":"2030-01-01T00:00:03Z",\
+        "failure":{"status":409,"reason":"NO","message":"refused"},"digest":"3b8b15b482b3fc885e306c5cd2afba15"}
+        :steps/0004 {"name":"work#undo","kind":"TASK","method":"Worker.revert","state":"OPEN",\
+        "began":"2030-01-01T00:00:03Z","revision":4,"undoes":1}""", storedBytes(true));
+  }
+
+  @Test
+  void anInferredRunIsStoredAsTheseBytes() {
     assertEquals("""
         :run {"format":1,"id":"id","version":1,"state":"UNDOING","number":4,"started":"2030-01-01T00:00:00Z",\
         "open":["work#undo"],"failure":{"step":"ask","status":409,"reason":"NO","message":"refused"}}
@@ -410,8 +456,6 @@ class RunTest {
         "failure":{"status":409,"reason":"NO","message":"refused"},\
         "digest":"3b8b15b482b3fc885e306c5cd2afba15","values":"07b9df6f00000000"}
         :steps/0004 {"name":"work#undo","kind":"TASK","method":"Worker.revert","state":"OPEN",\
-        "began":"2030-01-01T00:00:03Z","revision":4,"undoes":1}""",
-        memory.entries.entrySet().stream().map(entry -> entry.getKey() + " " + entry.getValue())
-            .collect(Collectors.joining("\n")));
+        "began":"2030-01-01T00:00:03Z","revision":4,"undoes":1}""", storedBytes(false));
   }
 }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,8 @@ class RunsOfJava17Test {
   void theCheckOfSavedRunsFindsNoChangedStepOrUndo(@TempDir Path folder) throws IOException {
     Files.copy(EXPORTS.resolve("inferred.jsonl"), folder.resolve("run.jsonl"));
     Workflows.assertReplays(Survey.INFERRED, folder);
+    assertThat(SavedRuns.check(Survey.INFERRED, Map.of(), SavedRuns.read(folder.resolve("run.jsonl"))))
+        .as("a warning of other arguments").isNull();
     Files.copy(EXPORTS.resolve("named.jsonl"), folder.resolve("run.jsonl"), REPLACE_EXISTING);
     Workflows.assertReplays(Survey.NAMED, folder);
   }

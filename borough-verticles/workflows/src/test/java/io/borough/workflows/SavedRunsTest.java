@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A damaged export must not pass as a run with fewer steps, which any code would fit. */
 @UnitTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class SavedRunsTest {
   private static final String HEADER = """
       {"type":"header","format":"borough-export","version":1,"partition":"nap/1","omittedMessages":0,"omittedTasks":0}
@@ -36,7 +35,8 @@ class SavedRunsTest {
   private Path folder;
 
   private static WorkflowDeclaration<String, Void> sleeping(String step) {
-    return WorkflowDeclaration.of(String.class, Void.class, (flow, input) -> flow.sleep(step, Duration.ZERO).await());
+    return WorkflowDeclaration.named(String.class, Void.class,
+        (flow, input) -> flow.sleep(step, Duration.ZERO).await());
   }
 
   private void assertFails(String file, String problem) throws IOException {

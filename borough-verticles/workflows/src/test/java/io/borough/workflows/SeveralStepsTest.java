@@ -80,8 +80,8 @@ class SeveralStepsTest {
   }
 
   @Test
-  void anUndoThatNeedsTheResultIsLeftOutWhenItsStepGivesUp() {
-    RunInMemory memory = new RunInMemory((flow, input) ->
+  void anInferredRunLeavesOutAnUndoThatNeedsTheResultWhenItsStepGivesUp() {
+    RunInMemory memory = RunInMemory.inferred((flow, input) ->
         task(flow, "pay").giveUpAfter(DAY).undo((provider, receipt) -> provider.perform(receipt)).await());
     memory.cancel();
     assertThat(memory.state()).isEqualTo(WorkflowState.CANCELLED);

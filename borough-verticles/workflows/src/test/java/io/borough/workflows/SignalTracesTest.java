@@ -15,6 +15,7 @@ import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.options.ActorOptions;
 import io.borough.testing.Futures;
+import io.borough.testing.InferredRow;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -35,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An accepted signal is read or leaves a trace, and a refused one reports no end that is not stored. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class SignalTracesTest {
   private static final Signal<String> GO = Signal.of("go", String.class);
   private static final Duration HOUR = Duration.ofHours(1);
@@ -63,9 +63,14 @@ class SignalTracesTest {
   }
 
   static final class ErrandActor extends WorkflowActor<Plan, String> implements Errand {
-    ErrandActor(boolean named) {
-      super((named ? WorkflowDeclaration.named(Plan.class, String.class, ErrandActor::run)
-          : WorkflowDeclaration.of(Plan.class, String.class, ErrandActor::run)).signals(NOTE, OTHER, GO));
+    ErrandActor() {
+      super(WorkflowDeclaration.named(Plan.class, String.class, ErrandActor::run).signals(NOTE, OTHER, GO));
+    }
+
+    @Override
+    public Future<Void> start(Plan given) {
+      return input() == null && turn().partition().startsWith("of/")
+          ? InferredRow.IDS_BY_ARGUMENTS.start(this, turn(), given) : super.start(given);
     }
 
     static String run(Flow flow, Plan plan) {
@@ -116,8 +121,8 @@ class SignalTracesTest {
 
   @Deploy
   static Future<?> deploy(Borough node) {
-    return Future.all(node.deployService("named/*", Errand.class, () -> new ErrandActor(true), new ActorOptions()),
-        node.deployService("of/*", Errand.class, () -> new ErrandActor(false), new ActorOptions()));
+    return Future.all(node.deployService("named/*", Errand.class, ErrandActor::new, new ActorOptions()),
+        node.deployService("of/*", Errand.class, ErrandActor::new, new ActorOptions()));
   }
 
   @BeforeEach

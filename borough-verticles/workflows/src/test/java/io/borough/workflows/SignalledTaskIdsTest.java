@@ -3,6 +3,7 @@ package io.borough.workflows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import io.borough.testing.InferredRow;
 import io.borough.testing.UnitTest;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
@@ -21,9 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** A run begins anew, as after a restore, and makes a payment for each signal. */
 @UnitTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class SignalledTaskIdsTest {
-  private static final Run.Moment NOW = new Run.Moment(Instant.EPOCH, 1, RunRow.LEVEL_13, step -> { });
+  private static final Run.Moment NOW = new Run.Moment(Instant.EPOCH, 1, step -> { });
   private static final Payroll NOBODY = new Payroll(Map.of());
 
   record Payroll(Map<String, String> ibans) {}
@@ -49,13 +49,13 @@ class SignalledTaskIdsTest {
   /** Returns what the ids of the payments follow from. */
   private static <T> List<String> causes(Payroll input, Class<T> type, List<?> signals, BiConsumer<Flow, T> round) {
     Signal<T> approved = Signal.of("approved", type);
-    WorkflowDeclaration<Payroll, Void> code = WorkflowDeclaration.of(Payroll.class, Void.class, (flow, payroll) -> {
+    WorkflowDeclaration<Payroll, Void> code = WorkflowDeclaration.named(Payroll.class, Void.class, (flow, payroll) -> {
       while (true) {
         round.accept(flow, flow.signal(approved).await());
       }
     }).signals(approved);
-    Run<Payroll, Void> run = new Run<>(code, () -> input, Run.rowOfNew(code, "id", Instant.EPOCH), new TreeMap<>());
-    run.row.level = RunRow.LEVEL_13;
+    RunRow row = RunRow.read(InferredRow.IDS_BY_ARGUMENTS.of("id", Instant.EPOCH));
+    Run<Payroll, Void> run = new Run<>(code, () -> input, row, new TreeMap<>());
     for (Object signal : signals) {
       run.signal(approved.name(), Json.encodeToBuffer(signal));
       run.advance(NOW);
@@ -69,7 +69,7 @@ class SignalledTaskIdsTest {
   }
 
   private static void pay(Flow flow, String account, long cents, String text) {
-    flow.task("pay", Bank.class, bank -> bank.pay(account, cents, text));
+    flow.callTask("pay", Bank.class, bank -> bank.pay(account, cents, text));
   }
 
   private static void assertDiffersByPerson(Function<String, List<String>> causesOf) {
@@ -125,7 +125,7 @@ class SignalledTaskIdsTest {
   void aKeyThatOccursInATimeDoesNotChangeTheId() {
     List<Decision> signal = List.of(new Decision("2027-01", Map.of("17", true, "23", true)));
     Function<String, List<String>> causesAt = time -> causes(NOBODY, Decision.class, signal, (flow, decision) ->
-        flow.task("pay", Bank.class, bank -> bank.payAt("account/17", decision.month(), Instant.parse(time))));
+        flow.callTask("pay", Bank.class, bank -> bank.payAt("account/17", decision.month(), Instant.parse(time))));
 
     assertThat(causesAt.apply("2027-01-02T14:23:05Z")).hasSize(1).isEqualTo(causesAt.apply("2027-01-02T14:31:05Z"));
   }

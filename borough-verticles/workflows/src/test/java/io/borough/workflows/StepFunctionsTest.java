@@ -110,8 +110,8 @@ class StepFunctionsTest {
   }
 
   @Test
-  void anUndoWithASequenceOfCallsWaitsForCorrectedCode() {
-    RunInMemory memory = new RunInMemory((flow, input) -> flow.callBlockingTask("pay", Bank.class, Bank::pay)
+  void anInferredRunsUndoWithASequenceOfCallsWaitsForCorrectedCode() {
+    RunInMemory memory = RunInMemory.inferred((flow, input) -> flow.callBlockingTask("pay", Bank.class, Bank::pay)
         .undo(bank -> bank.find().compose(bank::reverse)).await());
     memory.cancel();
     memory.finish();

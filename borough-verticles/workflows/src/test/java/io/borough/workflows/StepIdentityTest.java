@@ -90,7 +90,7 @@ class StepIdentityTest {
   /** Starts a run that ends with a sleep, and lets some of its steps succeed. */
   private void start(int successes, Consumer<Flow> steps) {
     use(steps);
-    memory = new RunInMemory(method);
+    memory = RunInMemory.inferred(method);
     for (int i = 0; i < successes; i++) {
       memory.succeed(memory.underWay.get(0));
     }
@@ -316,19 +316,6 @@ class StepIdentityTest {
 
     assertThat(cancel()).isEqualTo(CANCELLED);
     assertThat(calls()).containsExactly("pay[14,1500]", "refund[14,1500]");
-  }
-
-  @Test
-  void aDeclarationMayBlockOnEveryChangedArgument() {
-    start(0, flow -> names.forEach(name -> mail(flow, name + " has " + pay(flow, name).await())));
-    names = List.of("cat", "ann", "bob");
-    memory.load(RunInMemory.declare(method).blockOnChangedArguments().versions(1, 2));
-    memory.finish();
-
-    assertThat(memory.state()).isEqualTo(BLOCKED);
-    assertThat(calls()).containsExactly("pay[ann,1500]");
-    memory.cancel();
-    assertThat(memory.state()).isEqualTo(CANCELLED);
   }
 
   @Test

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 
 /** The application with which release 13.1 has made the exports in the resource folder {@code java-17}, on Java 17. */
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 public interface Survey extends Workflow<Survey.Star, String> {
   /** Java 17 writes each of these numbers with other digits than Java 25, except the long. */
   Star STAR = new Star(0, 33_554_448f, 33_554_450L, new double[] {2e23}, Set.of(33_554_448f, 1.0737418E9f),
@@ -20,8 +19,7 @@ public interface Survey extends Workflow<Survey.Star, String> {
   WorkflowDeclaration<Star, String> NAMED =
       WorkflowDeclaration.named(Star.class, String.class, (flow, star) -> run(flow, star, "again")).signals(GO);
   WorkflowDeclaration<Star, String> INFERRED =
-      WorkflowDeclaration.of(Star.class, String.class, (flow, star) -> run(flow, star, "add-33554448")).signals(GO)
-          .blockOnChangedArguments();
+      WorkflowDeclaration.named(Star.class, String.class, (flow, star) -> run(flow, star, "add-33554448")).signals(GO);
 
   Future<Void> go();
 

@@ -15,10 +15,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A signal that the method has never read is still waiting. The parameter says whether the run is named. */
 @UnitTest
 class UnreadSignalsTest {
-  private static RunInMemory start(boolean named, BiFunction<Flow, String, String> method) {
-    return new RunInMemory(named ? RunInMemory.named(method) : RunInMemory.declare(method));
-  }
-
   private static void work(Flow flow, String name) {
     flow.callTask(name, Program.Worker.class, worker -> worker.work(name)).await();
   }
@@ -42,7 +38,7 @@ class UnreadSignalsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void theSignalOfALoserReachesTheNextRound(boolean named) {
-    RunInMemory memory = start(named, (flow, input) -> flow.continueWith(takeAfterWork(flow, "work")));
+    RunInMemory memory = RunInMemory.of(named, (flow, input) -> flow.continueWith(takeAfterWork(flow, "work")));
     memory.signal(NOTE, "add");
     memory.signal(OTHER, "remove");
     memory.signal(OTHER, "later");
@@ -55,7 +51,7 @@ class UnreadSignalsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void theSignalsOfSeveralLosersReachTheNextRoundInTheirOrder(boolean named) {
-    RunInMemory memory = start(named, (flow, input) -> {
+    RunInMemory memory = RunInMemory.of(named, (flow, input) -> {
       List<Step<String>> waits = List.of(flow.signal(NOTE), flow.signal(OTHER), flow.signal(OTHER));
       work(flow, "work");
       return flow.continueWith(flow.first("next", waits).await());
@@ -73,7 +69,7 @@ class UnreadSignalsTest {
   void theSignalOfALoserReachesTheNextWaitOfANamedRoundAlsoAfterAnEviction() {
     BiFunction<Flow, String, String> method = (flow, input) ->
         takeAfterWork(flow, "one") + takeAfterWork(flow, "two") + takeAfterWork(flow, "three");
-    RunInMemory memory = start(true, method);
+    RunInMemory memory = RunInMemory.of(true, method);
     memory.signal(NOTE, "a");
     memory.signal(OTHER, "b");
     memory.signal(OTHER, "c");
@@ -89,7 +85,7 @@ class UnreadSignalsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aLoserThatIsAwaitedLaterHasItsSignalAndNoOtherWaitGetsIt(boolean named) {
-    RunInMemory memory = start(named, (flow, input) -> {
+    RunInMemory memory = RunInMemory.of(named, (flow, input) -> {
       Step<String> note = flow.signal(NOTE);
       Step<String> other = flow.signal(OTHER);
       work(flow, "before");
@@ -108,8 +104,8 @@ class UnreadSignalsTest {
   }
 
   @Test
-  void underTheDeprecatedRulesALoserKeepsItsSignalBesideAWaitThatIsNotAwaitedYet() {
-    RunInMemory memory = start(false, (flow, input) -> {
+  void inAnInferredRunALoserKeepsItsSignalBesideAWaitThatIsNotAwaitedYet() {
+    RunInMemory memory = RunInMemory.of(false, (flow, input) -> {
       Step<String> note = flow.signal(NOTE);
       Step<String> other = flow.signal(OTHER);
       work(flow, "before");
@@ -129,8 +125,8 @@ class UnreadSignalsTest {
   }
 
   @Test
-  void underTheDeprecatedRulesALoserMayBeAwaitedAfterALaterWaitOfItsName() {
-    RunInMemory memory = start(false, (flow, input) -> {
+  void inAnInferredRunALoserMayBeAwaitedAfterALaterWaitOfItsName() {
+    RunInMemory memory = RunInMemory.of(false, (flow, input) -> {
       Step<String> note = flow.signal(NOTE);
       Step<String> other = flow.signal(OTHER);
       work(flow, "before");
@@ -147,8 +143,8 @@ class UnreadSignalsTest {
   }
 
   @Test
-  void underTheDeprecatedRulesTheNextRoundGetsNoSignalThatALaterOneHasOvertaken() {
-    RunInMemory memory = start(false, (flow, input) ->
+  void inAnInferredRunTheNextRoundGetsNoSignalThatALaterOneHasOvertaken() {
+    RunInMemory memory = RunInMemory.of(false, (flow, input) ->
         flow.continueWith(takeAfterWork(flow, "one") + takeAfterWork(flow, "two")));
     memory.signal(NOTE, "a");
     memory.signal(OTHER, "b");
@@ -162,8 +158,8 @@ class UnreadSignalsTest {
   }
 
   @Test
-  void underTheDeprecatedRulesTheSignalOfALoserEndsNoWaitThatHoldsItsRound() {
-    RunInMemory memory = start(false, (flow, input) -> {
+  void inAnInferredRunTheSignalOfALoserEndsNoWaitThatHoldsItsRound() {
+    RunInMemory memory = RunInMemory.of(false, (flow, input) -> {
       String winner = takeAfterWork(flow, "work");
       flow.signal(OTHER);
       return flow.continueWith(winner);
@@ -181,7 +177,7 @@ class UnreadSignalsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void ofTwoOverdueSleepsTheShorterOneWins(boolean named) {
-    RunInMemory memory = start(named, (flow, input) -> {
+    RunInMemory memory = RunInMemory.of(named, (flow, input) -> {
       Step<Void> late = flow.sleep("late", Duration.ofHours(2));
       Step<Void> early = flow.sleep("early", Duration.ofHours(1));
       work(flow, "work");
@@ -196,7 +192,7 @@ class UnreadSignalsTest {
 
   @Test
   void aNamedRoundLeavesTheSignalsOfAllWaitsThatItHasNotAwaited() {
-    RunInMemory memory = start(true, (flow, input) -> {
+    RunInMemory memory = RunInMemory.of(true, (flow, input) -> {
       flow.signal(NOTE);
       flow.signal(OTHER);
       work(flow, "work");
@@ -210,8 +206,8 @@ class UnreadSignalsTest {
   }
 
   @Test
-  void underTheDeprecatedRulesAWaitThatIsNotAwaitedHoldsItsRoundUntilItsSignal() {
-    RunInMemory memory = start(false, (flow, input) -> {
+  void inAnInferredRunAWaitThatIsNotAwaitedHoldsItsRoundUntilItsSignal() {
+    RunInMemory memory = RunInMemory.of(false, (flow, input) -> {
       flow.signal(NOTE);
       return flow.continueWith("again");
     });
@@ -225,7 +221,7 @@ class UnreadSignalsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void anOverdueSleepWithoutATimerEndsAtTheNextEvent(boolean named) {
-    RunInMemory memory = start(named, (flow, input) -> {
+    RunInMemory memory = RunInMemory.of(named, (flow, input) -> {
       Step<Void> rest = flow.sleep("rest", Duration.ofHours(1));
       work(flow, "work");
       rest.await();

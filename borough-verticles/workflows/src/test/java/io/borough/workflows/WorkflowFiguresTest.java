@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 @NodeTest
 @LongTest
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class WorkflowFiguresTest {
   private static final int ENTRIES = Integer.getInteger("borough.entries", 5_000_000);
   private static final int ROUNDS = Integer.getInteger("borough.rounds", 5);
@@ -143,7 +142,7 @@ class WorkflowFiguresTest {
 
   static final class StepsActor extends WorkflowActor<Job, Count> implements Steps {
     private static final WorkflowDeclaration<Job, Count> DECLARATION =
-        WorkflowDeclaration.of(Job.class, Count.class, StepsActor::run);
+        WorkflowDeclaration.named(Job.class, Count.class, StepsActor::run);
 
     StepsActor() {
       super(DECLARATION);
@@ -153,8 +152,9 @@ class WorkflowFiguresTest {
       Count count = new Count(0);
       while (count.value() < job.steps()) {
         Count last = count;
-        count = last.value() % 2 == 0 ? flow.task("task", Adder.class, adder -> adder.next(last)).await()
-            : flow.call("call", Adder.class, job.adder(), adder -> adder.next(last)).await();
+        String name = "step-" + last.value();
+        count = last.value() % 2 == 0 ? flow.callTask(name, Adder.class, adder -> adder.next(last)).await()
+            : flow.call(name, Adder.class, job.adder(), adder -> adder.next(last)).await();
       }
       ENDS.release();
       return count;
@@ -171,7 +171,7 @@ class WorkflowFiguresTest {
   }
 
   static final class WaitingActor extends WorkflowActor<Integer, Integer> implements Waiting {
-    private static final WorkflowDeclaration<Integer, Integer> DECLARATION = WorkflowDeclaration.of(Integer.class,
+    private static final WorkflowDeclaration<Integer, Integer> DECLARATION = WorkflowDeclaration.named(Integer.class,
         Integer.class, (flow, input) -> input + flow.signal(GO, Duration.ofDays(1)).await().orElse(0)).signals(GO);
 
     WaitingActor() {

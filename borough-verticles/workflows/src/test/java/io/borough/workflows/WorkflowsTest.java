@@ -49,7 +49,6 @@ import org.junit.jupiter.api.TestInfo;
 /** Runs on a node. The strict mode rebuilds the actor before each turn, so every event also meets the stored form. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class WorkflowsTest {
   private static final int IN_STOCK = 10;
   private static final long SMALL = 500;
@@ -163,7 +162,7 @@ class WorkflowsTest {
   static final class CheckoutActor extends WorkflowActor<Purchase, Receipt> implements Checkout {
     static final Signal<Approval> APPROVAL = Signal.of("approval", Approval.class);
     static final WorkflowDeclaration<Purchase, Receipt> CHECKOUT = WorkflowDeclaration
-        .of(Purchase.class, Receipt.class, CheckoutActor::run).signals(APPROVAL).deadline(Duration.ofDays(3));
+        .named(Purchase.class, Receipt.class, CheckoutActor::run).signals(APPROVAL).deadline(Duration.ofDays(3));
 
     CheckoutActor() {
       super(CHECKOUT);
@@ -175,14 +174,14 @@ class WorkflowsTest {
       if (order.cents() >= LARGE && flow.signal(APPROVAL, Duration.ofDays(2)).await().isEmpty()) {
         throw new HandlerException(403, "NOT_APPROVED", "nobody has approved the order");
       }
-      Receipt receipt = flow.task("pay", Partners.class, bank -> bank.charge(order.name(), order.cents()))
+      Receipt receipt = flow.callTask("pay", Partners.class, bank -> bank.charge(order.name(), order.cents()))
           .undo((bank, paid) -> bank.refund(paid)).await();
       for (int i = 0; order.cents() == 0 && i <= Replay.MAX_OPEN_STEPS; i++) {
         flow.sleep("too-many", HOUR);
       }
       flow.sleep("cool-off", HOUR).await();
       flow.commit("final");
-      flow.task("ship", Partners.class, carrier -> carrier.ship(order)).await();
+      flow.callTask("ship", Partners.class, carrier -> carrier.ship(order)).await();
       return receipt;
     }
 
@@ -269,7 +268,7 @@ class WorkflowsTest {
   /** No step of it returns a future. */
   static final class TripActor extends WorkflowActor<String, String> implements Trip {
     TripActor() {
-      super(WorkflowDeclaration.of(String.class, String.class, TripActor::run));
+      super(WorkflowDeclaration.named(String.class, String.class, TripActor::run));
     }
 
     static String run(Flow flow, String card) {

@@ -24,7 +24,6 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** A node of {@link LongRunsUnderKillsTest}. A folder is the outside world, which no kill makes forget anything. */
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 public final class LongRunsNode {
   static final String OUTSIDE = "OUTSIDE_FOLDER";
   static final String TALLY = "tally/items";
@@ -108,14 +107,14 @@ public final class LongRunsNode {
   }
 
   private static Future<?> deployJob(Borough node, String pattern, BiFunction<Flow, Integer, Integer> method) {
-    WorkflowDeclaration<Integer, Integer> job = WorkflowDeclaration.of(Integer.class, Integer.class, method);
+    WorkflowDeclaration<Integer, Integer> job = WorkflowDeclaration.named(Integer.class, Integer.class, method);
     return node.deployService(pattern, Job.class, () -> new JobActor(job), new ActorOptions());
   }
 
   private static Integer batch(Flow flow, Integer items) {
     List<Step<Integer>> parts = new ArrayList<>();
     for (int first = 1; first <= items; first += ITEMS_OF_CHILD) {
-      parts.add(flow.child("part", Job.class, "part/" + flow.id() + "-" + first, first));
+      parts.add(flow.child("part-" + first, Job.class, "part/" + flow.id() + "-" + first, first));
       if (parts.size() % OPEN_CHILDREN == 0) {
         flow.awaitAll(parts);
       }
@@ -127,8 +126,8 @@ public final class LongRunsNode {
     int counted = 0;
     for (int next = first; next < first + ITEMS_OF_CHILD; next++) {
       int item = next;
-      flow.runBlockingTask("serve", Provider.class, provider -> provider.serve(Series.ITEMS, item)).await();
-      counted += flow.call("count", Tally.class, TALLY, tally -> tally.count(item)).await();
+      flow.runBlockingTask("serve-" + item, Provider.class, provider -> provider.serve(Series.ITEMS, item)).await();
+      counted += flow.call("count-" + item, Tally.class, TALLY, tally -> tally.count(item)).await();
     }
     return counted;
   }

@@ -33,14 +33,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A refusal stays a refusal when it has passed through a future of the JDK. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task, Borough.requestHandler
+@SuppressWarnings("deprecation") // Borough.requestHandler
 class WrappedFailuresTest {
   private static final Queue<String> ATTEMPTS = new ConcurrentLinkedQueue<>();
   private static final Queue<Throwable> INTERCEPTED = new ConcurrentLinkedQueue<>();
-  private static final WorkflowDeclaration<String, String> ORDER = WorkflowDeclaration.of(String.class, String.class,
+  private static final WorkflowDeclaration<String, String> ORDER = WorkflowDeclaration.named(String.class, String.class,
       (flow, way) -> switch (way) {
         case "method" -> declined().join();
-        case "stage" -> flow.task("pay", Bank.class, bank -> bank.charge(way)).await();
+        case "stage" -> flow.callTask("pay", Bank.class, bank -> bank.charge(way)).await();
         default -> flow.callBlockingTask("pay", BlockingBank.class, bank -> bank.charge(way)).await();
       });
 

@@ -9,6 +9,7 @@ import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
+import io.borough.testing.InferredRow;
 import io.borough.testing.NodeTest;
 import io.borough.workflows.Flow;
 import io.borough.workflows.Workflow;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.Test;
 /** The shop takes over the open orders of its first version, whose charges have no reference. */
 @NodeTest
 @BoroughTest(callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class OrderVersionsTest {
   private final Vertx ofProvider = Vertx.vertx();
 
@@ -33,13 +33,18 @@ class OrderVersionsTest {
 
   private static final class FirstOrderActor extends WorkflowActor<Purchase, Receipt> implements FirstOrder {
     FirstOrderActor() {
-      super(WorkflowDeclaration.of(Purchase.class, Receipt.class, FirstOrderActor::run));
+      super(WorkflowDeclaration.named(Purchase.class, Receipt.class, FirstOrderActor::run));
+    }
+
+    @Override
+    public Future<Void> start(Purchase order) {
+      return InferredRow.IDS_BY_ARGUMENTS.start(this, turn(), order);
     }
 
     static Receipt run(Flow flow, Purchase order) {
       flow.call("reserve", Stock.class, "stock/" + order.product(), stock -> stock.reserve(order.count()))
           .undo(stock -> stock.add(order.count())).await();
-      return flow.task("pay", Payments.class, bank -> bank.charge(order.card(), order.cents()))
+      return flow.callTask("pay", Payments.class, bank -> bank.charge(order.card(), order.cents()))
           .undo((bank, receipt) -> bank.refund(receipt)).await();
     }
   }

@@ -8,6 +8,7 @@ import io.borough.junit5.BoroughTest;
 import io.borough.junit5.TestClock;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
+import io.borough.testing.InferredRow;
 import io.borough.testing.NodeTest;
 import io.borough.workflows.Flow;
 import io.borough.workflows.ReplayReport;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.Test;
 /** Runs the steps of docs/operating/upgrading.md by which a workflow with open runs changes to named steps. */
 @NodeTest
 @BoroughTest(nodes = 1, strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class ChangeToNamedTest {
   // snippet: change-to-named
   static final WorkflowDeclaration<Staff, Void> PAYROLL =
@@ -69,14 +69,23 @@ class ChangeToNamedTest {
   }
 
   private static final class PayrollActor extends WorkflowActor<Staff, Void> implements Payroll {
+    private final boolean isFormer;
+
     PayrollActor(WorkflowDeclaration<Staff, Void> declaration) {
       super(declaration);
+      this.isFormer = declaration != PAYROLL;
+    }
+
+    /** The former code stands for an application on an earlier release, and stores its runs as that release does. */
+    @Override
+    public Future<Void> start(Staff staff) {
+      return isFormer ? InferredRow.IDS_BY_ARGUMENTS.start(this, turn(), staff) : super.start(staff);
     }
   }
 
   private static Void payAs(Flow flow, Staff staff, boolean namesPersons) {
     for (String person : staff.persons()) {
-      flow.task(namesPersons ? "pay-" + person : "pay", Bank.class, bank -> bank.pay(person))
+      flow.callTask(namesPersons ? "pay-" + person : "pay", Bank.class, bank -> bank.pay(person))
           .undo(bank -> bank.reclaim(person)).await();
       flow.sleep("pause", Duration.ofHours(1)).await();
     }
@@ -106,7 +115,7 @@ class ChangeToNamedTest {
 
   @Test
   void openRunsThatRepeatANameEndOrAreUndoneBesideNamedRuns(Borough borough, BoroughCluster cluster, TestClock clock) {
-    roll(cluster, WorkflowDeclaration.of(Staff.class, Void.class, (flow, staff) -> payAs(flow, staff, false)));
+    roll(cluster, WorkflowDeclaration.named(Staff.class, Void.class, (flow, staff) -> payAs(flow, staff, false)));
     Payroll open = start(borough, "may", "ann", "bob", "cat");
     Payroll cancelled = start(borough, "june", "dan", "eve", "fay");
     passHours(cluster, clock, 1);

@@ -14,8 +14,6 @@ public enum Blockage {
   /** The code cannot read something that the run has stored. */
   UNREADABLE_STATE,
   BOUND_PASSED,
-  /** The method needs feature level 13, and the cluster's upgrade has not ended. */
-  FEATURE_LEVEL,
   UNCERTAIN_STEP,
   UNDO_REFUSED,
   /** The run is overdue, and has no timer that would continue it. No turn can store this, so a read finds it. */

@@ -17,7 +17,7 @@ public final class RunRow {
   public static final String VALUE = "run";
   public static final String KEY = ":" + VALUE;
 
-  /** From this feature level on, a new run's ids may follow its steps' {@link StepRow#cause causes}. */
+  /** The ids of an inferred run of this level may follow its steps' {@link StepRow#cause causes}. */
   public static final int LEVEL_13 = 13;
 
   /** In a cluster that was founded at this feature level or later, a new run has a {@link #home}. */
@@ -34,7 +34,7 @@ public final class RunRow {
   public final Instant started;
   public int level; // LEVEL_13, or 0 for a run that has started below it and keeps the ids of level 12
   public boolean idsByPosition; // whether a run of level 13 keeps those ids too
-  public boolean named; // whether its steps are known by their names; a run keeps the rules with which it has begun
+  public boolean named; // false in an inferred run, which an earlier release has begun under WorkflowDeclaration.of
   public String home; // the partition in which the run has started; null in a run that keeps the keys of level 13
   public long number; // of events
   public WorkflowState state = WorkflowState.RUNNING;
@@ -69,8 +69,8 @@ public final class RunRow {
   }
 
   /** Returns whether the keys of the run's steps follow from its id and their names alone. */
-  public boolean hasKeysByName(int featureLevel) {
-    return named && home != null && featureLevel >= LEVEL_14; // an import may bring a run into an older cluster
+  public boolean hasKeysByName() {
+    return named && home != null;
   }
 
   /** Returns an id that a restored cluster repeats. Its first digits are new, since applications may shorten it. */

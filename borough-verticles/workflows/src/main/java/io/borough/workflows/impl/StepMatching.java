@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds the stored step for each step that the method has in one replay. The default methods are those that only the
- * deprecated rules need, which let a step's call change.
+ * Finds the stored step for each step that the method has in one replay. The default methods are those that only
+ * inferred runs need, whose rules let a step's call change.
  */
 public interface StepMatching {
   /** Has the stored step, or why the run is blocked, or neither for a new step. */

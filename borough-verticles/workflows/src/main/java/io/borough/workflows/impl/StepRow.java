@@ -173,11 +173,6 @@ public final class StepRow {
     return kind == Kind.TASK && until != null;
   }
 
-  /** Returns whether code of feature level 12 would misread this new step. */
-  public boolean needsLevel13() {
-    return kind == Kind.CHILD || kind == Kind.FIRST || limit != null;
-  }
-
   /** Returns whether an await of the step throws its failure. */
   public boolean hasFailed() {
     return state == State.REFUSED || state == State.GAVE_UP;

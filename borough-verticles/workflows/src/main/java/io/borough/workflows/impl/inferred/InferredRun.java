@@ -23,7 +23,7 @@ public final class InferredRun {
    * @param signals returns the codec of a signal's name
    */
   public record Code<I>(Class<?> inputType, Codec<I> inputCodec, Supplier<I> input, Function<String, Codec<?>> signals,
-      boolean blocksOnChanges, boolean matchesByPosition) {
+      boolean matchesByPosition) {
     InputOrder orderOfInput() {
       return new InputOrder(inputCodec.encode(input.get()), input);
     }

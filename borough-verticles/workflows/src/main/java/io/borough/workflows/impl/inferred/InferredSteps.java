@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class InferredSteps implements StepMatching {
   private static final String CHANGE_WARNING = "a workflow's step has begun with other arguments than the method has"
       + " for it now, and its run goes on with the stored outcome. " + StepMatcher.CAUSES
-      + ". Workflows.check names such runs, and the declaration's blockOnChangedArguments() blocks them";
+      + ". Workflows.check names such runs";
   private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
   private final InferredRun run;
@@ -70,7 +70,6 @@ final class InferredSteps implements StepMatching {
       row.content = ArgumentValues.content(arguments);
       List<StepRow> rounds = Stream.concat(run.stored.stepsOfMethod().stream(), begun).filter(row::hasNameOf).toList();
       row.cause = items.causeOf(row, call, arguments, values, rounds);
-      IdWarnings.check(run.row, row);
     }
     return matcher.obstacleTo(row);
   }

@@ -179,7 +179,7 @@ final class StepMatcher {
     } else if (isOutOfOrder && row.kind != Kind.SLEEP && !isKnownByArguments(row)) {
       doubtful.add(row);
     }
-    if (!hasStopped && (doubtful.contains(row) || run.code.blocksOnChanges() && hasChanged(row))) {
+    if (!hasStopped && doubtful.contains(row)) {
       return Match.none(row, hasChanged(row) ? otherArguments(row) + ADVICE
           : "the method has its steps in another order, and " + row + " may belong to another round" + ADVICE);
     }

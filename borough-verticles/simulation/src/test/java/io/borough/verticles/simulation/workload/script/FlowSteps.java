@@ -12,13 +12,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
 
 /**
- * Runs a script's steps as those of a workflow. Under {@code of} they share two names, whatever their kinds are.
+ * Runs a script's steps as those of a workflow. In an inferred run they share two names, whatever their kinds are.
  * A named run names each booking after its action, member and round. It logs in before each loop over a set, and its
  * bookings carry the token of that login and the approver of the last signal, which a restore changes.
  */
@@ -44,14 +43,10 @@ final class FlowSteps implements Steps {
     this.release = release;
   }
 
-  @SuppressWarnings("deprecation") // WorkflowDeclaration.of
-  static WorkflowDeclaration<Script, Integer> declare(boolean named, Function<Script, Release> releases) {
-    BiFunction<Flow, Script, Integer> method =
-        (flow, script) -> new FlowSteps(flow, script, releases.apply(script)).run();
-    WorkflowDeclaration<Script, Integer> code = named
-        ? WorkflowDeclaration.named(Script.class, Integer.class, method).keysByName()
-        : WorkflowDeclaration.of(Script.class, Integer.class, method);
-    return code.signals(SIGNALS.get(0), SIGNALS.get(1), UNHEEDED, GO, NEVER);
+  static WorkflowDeclaration<Script, Integer> declare(Function<Script, Release> releases) {
+    return WorkflowDeclaration
+        .named(Script.class, Integer.class, (flow, script) -> new FlowSteps(flow, script, releases.apply(script)).run())
+        .keysByName().signals(SIGNALS.get(0), SIGNALS.get(1), UNHEEDED, GO, NEVER);
   }
 
   private int run() {

@@ -117,7 +117,7 @@ record Script(int number, boolean paysFee, List<Statement> body) {
         Stream.concat(each.actions().stream(), Stream.concat(actionsOf(each.body()), actionsOf(each.alternative()))));
   }
 
-  /** Returns whether the script runs as a named workflow, and not as one of {@code WorkflowDeclaration.of}. */
+  /** Returns whether the script runs as a named run, and not as an inferred one that begins from a stored row. */
   boolean runsNamed() {
     return number % 4 >= 2;
   }

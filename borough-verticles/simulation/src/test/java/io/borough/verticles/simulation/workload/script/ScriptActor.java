@@ -1,6 +1,7 @@
 package io.borough.verticles.simulation.workload.script;
 
 import io.borough.Value;
+import io.borough.testing.InferredRow;
 import io.borough.workflows.WorkflowActor;
 import io.borough.workflows.WorkflowDeclaration;
 import io.vertx.core.Future;
@@ -18,6 +19,12 @@ final class ScriptActor extends WorkflowActor<Script, Integer> implements Script
   /** Returns the value of a variant's first, second or later signal. */
   static int valueOfSignal(int variant, int ordinal) {
     return 2 * ordinal + variant;
+  }
+
+  @Override
+  public Future<Void> start(Script given) {
+    return input() == null && !given.runsNamed()
+        ? InferredRow.IDS_BY_ARGUMENTS.start(this, turn(), given) : super.start(given);
   }
 
   @Override

@@ -65,16 +65,15 @@ public final class Scripts implements Workload {
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
     int idleMs = users.cluster().world().choices().oneOf("idle scripts", List.of(100, 100, 60_000));
-    WorkflowDeclaration<Script, Integer> inferred = FlowSteps.declare(false, this::releaseFor);
-    WorkflowDeclaration<Script, Integer> named = FlowSteps.declare(true, this::releaseFor);
+    WorkflowDeclaration<Script, Integer> code = FlowSteps.declare(this::releaseFor);
     node.tasks(Logins.class, task -> () -> Future.succeededFuture(Session.random(users.random())), new TaskOptions());
     node.tasks(Books.class, outside::attempt, new TaskOptions().setFirstPauseMs(20));
     return Future.all(
         node.deployService(LedgerActor.PREFIX + "*", Ledger.class, () -> new LedgerActor(users, () -> ++ticks),
             new ActorOptions()),
-        node.deployService(Script.PREFIX + "*", ScriptRun.class, () -> new ScriptActor(inferred),
+        node.deployService(Script.PREFIX + "*", ScriptRun.class, () -> new ScriptActor(code),
             new ActorOptions().setIdleMs(idleMs)),
-        node.deployService(Script.NAMED_PREFIX + "*", ScriptRun.class, () -> new ScriptActor(named),
+        node.deployService(Script.NAMED_PREFIX + "*", ScriptRun.class, () -> new ScriptActor(code),
             new ActorOptions().setIdleMs(idleMs)));
   }
 

@@ -36,12 +36,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Counts all records of the data shards after work has finished. */
 @NodeTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class SimulatedFinishedWorkTest {
   private static final Duration SWEEPS = Duration.ofSeconds(40); // three rounds of each shard
   private static final Duration YEAR = Duration.ofDays(365);
   private static final WorkflowDeclaration<String, Integer> ORDER =
-      WorkflowDeclaration.of(String.class, Integer.class, SimulatedFinishedWorkTest::order)
+      WorkflowDeclaration.named(String.class, Integer.class, SimulatedFinishedWorkTest::order)
           .deadline(YEAR).keepFor(Duration.ofSeconds(1));
 
   @RegisterExtension
@@ -105,7 +104,7 @@ class SimulatedFinishedWorkTest {
   }
 
   private static Integer order(Flow flow, String counter) {
-    flow.task("pay", Bank.class, Bank::book).await();
+    flow.callTask("pay", Bank.class, Bank::book).await();
     return flow.call("count", Counter.class, counter, Counter::add).await();
   }
 

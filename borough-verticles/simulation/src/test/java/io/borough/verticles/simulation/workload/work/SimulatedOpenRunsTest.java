@@ -60,7 +60,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Open runs of a workflow meet other code, a restore, a split, an erasure and a rewind. */
 @NodeTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class SimulatedOpenRunsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final Signal<String> APPROVAL = Signal.of("approval", String.class);
@@ -113,18 +112,18 @@ class SimulatedOpenRunsTest {
   }
 
   private static WorkflowDeclaration<String, String> declare(BiFunction<Flow, String, String> method) {
-    return WorkflowDeclaration.of(String.class, String.class, method).signals(APPROVAL);
+    return WorkflowDeclaration.named(String.class, String.class, method).signals(APPROVAL);
   }
 
   private static String order(Flow flow, String product) {
     Step<Integer> reservation = flow.call("reserve", Stock.class, "stock/" + product, Stock::reserve);
-    flow.task("hold", Bank.class, Bank::book).await();
+    flow.callTask("hold", Bank.class, Bank::book).await();
     int number = reservation.await();
     if (flow.version() >= 2) {
-      flow.task("screen", Bank.class, Bank::book).await();
+      flow.callTask("screen", Bank.class, Bank::book).await();
     }
     flow.signal(APPROVAL).await();
-    flow.task("pay", Bank.class, Bank::book).await();
+    flow.callTask("pay", Bank.class, Bank::book).await();
     return product + " " + number;
   }
 
@@ -264,15 +263,15 @@ class SimulatedOpenRunsTest {
     cluster.start(1);
     startUpToApproval(RUN);
     roll(declare((flow, product) -> {
-      flow.task("screen", Bank.class, Bank::book);
+      flow.callTask("screen", Bank.class, Bank::book);
       return order(flow, product);
     }));
     approve(RUN);
-    assertThat(status(RUN).blockedBy()).extracting("reason", "step").containsExactly("CHANGED_CODE", "reserve");
+    assertThat(status(RUN).blockedBy()).extracting("reason", "step").containsExactly("CHANGED_CODE", "approval");
     scenario.until(Duration.ofSeconds(30), () -> stuck().contains(RUN));
     scenario.until(PATIENCE, () -> call(node -> node.partition(RUN).timers(null, 1)).get(0).failures() > 0);
     assertThat(call(node -> node.partition(RUN).timers(null, 1)).get(0).lastFailure())
-        .contains("the method has TASK screen");
+        .contains("other steps than the stored ones come before SIGNAL approval");
     assertThat(taskIds).containsOnlyKeys(RUN + " hold");
 
     roll(ORDER);

@@ -15,6 +15,7 @@ import io.borough.impl.message.StatusMessages.StatusRequest;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.BufferSink;
+import io.borough.testing.InferredRow;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.backup.store.BackupId;
@@ -55,7 +56,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The steps of a run lose their tasks, messages and timers, or come again with other arguments. */
 @NodeTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class SimulatedStepsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration DEADLINE = Duration.ofSeconds(8);
@@ -68,6 +68,8 @@ class SimulatedStepsTest {
   private final List<String> reminders = new ArrayList<>();
   private final List<Promise<Void>> slowTasks = new ArrayList<>();
   private WorkflowDeclaration<String, Void> code;
+  private Duration deadlineOfRuns; // null for none
+  private InferredRow stored; // from which the next runs begin; null for named runs
   private SimulatedCluster cluster;
   private long fee = 1_500;
   private int messageAttempts = 100;
@@ -97,6 +99,11 @@ class SimulatedStepsTest {
   private final class OrderActor extends WorkflowActor<String, Void> implements Order {
     OrderActor() {
       super(code);
+    }
+
+    @Override
+    public Future<Void> start(String given) {
+      return stored == null || input() != null ? super.start(given) : stored.start(this, turn(), given, deadlineOfRuns);
     }
 
     @Override
@@ -144,13 +151,14 @@ class SimulatedStepsTest {
   }
 
   private void start(Duration deadline, Consumer<Flow> method) {
-    start(WorkflowDeclaration.of(String.class, Void.class, (flow, input) -> {
+    deadlineOfRuns = deadline;
+    start(WorkflowDeclaration.named(String.class, Void.class, (flow, input) -> {
       method.accept(flow);
       return null;
     }).deadline(deadline));
   }
 
-  private void startNamed(Consumer<Flow> method) {
+  private void startWithoutDeadline(Consumer<Flow> method) {
     start(WorkflowDeclaration.named(String.class, Void.class, (flow, input) -> {
       method.accept(flow);
       return null;
@@ -182,7 +190,7 @@ class SimulatedStepsTest {
   }
 
   private static UndoableStep<Bank, Void> book(Flow flow, String step, String what) {
-    return flow.task(step, Bank.class, bank -> bank.book(what));
+    return flow.callTask(step, Bank.class, bank -> bank.book(what));
   }
 
   private static void reserve(Flow flow) {
@@ -232,7 +240,8 @@ class SimulatedStepsTest {
   }
 
   @Test
-  void aCheckReportsARaisedFeeAndTheRunGoesOnAndRefundsWhatItHasPaid() {
+  void aCheckReportsARaisedFeeAndAnInferredRunGoesOnAndRefundsWhatItHasPaid() {
+    stored = InferredRow.IDS_BY_ARGUMENTS;
     start(flow -> {
       book(flow, "pay", "pay " + fee).undo(bank -> bank.book("refund " + fee)).await();
       book(flow, "mail", flow.signal(NAME).await()).await();
@@ -252,7 +261,8 @@ class SimulatedStepsTest {
   }
 
   @Test
-  void afterARestoreEachPaymentOfALoopHasTheIdOfItsPerson() throws IOException {
+  void afterARestoreEachPaymentOfAnInferredLoopHasTheIdOfItsPerson() throws IOException {
+    stored = InferredRow.IDS_BY_ARGUMENTS;
     start(flow -> {
       for (int i = 0; i < 4; i++) {
         String name = flow.signal(NAME).await();
@@ -278,11 +288,10 @@ class SimulatedStepsTest {
   /** The first cluster stands for one of level 12: its ids follow positions, and its manifest has a random UUID. */
   @Test
   void aRunThatStartsAgainFromTheBackupOfAnOlderClusterRepeatsNoPayment() throws IOException {
-    start(flow -> List.of("ann", "bob", "cat").forEach(name -> book(flow, "pay", name).await()));
+    start(flow -> List.of("ann", "bob", "cat").forEach(name -> book(flow, "pay-" + name, name).await()));
     await(SUCCEEDED);
     effects.clear();
-    WorkflowDeclaration<String, Void> byDefault = code;
-    code = byDefault.taskIdsByArguments(false);
+    stored = InferredRow.IDS_BY_POSITION;
     order(run -> run.startLater("order/2"));
     String backup = call(node -> node.admin().backup()).id();
     assertThat(effects).isEmpty();
@@ -290,7 +299,8 @@ class SimulatedStepsTest {
     Map<String, String> paid = Map.copyOf(effects);
     effects.clear();
 
-    code = byDefault;
+    stored = null;
+    code = code.keysByName();
     restore(backup, clusterId -> clusterId.replaceFirst("-8(...)-", "-4$1-"));
     scenario.until(PATIENCE, () -> effects.size() == 3);
 
@@ -299,14 +309,10 @@ class SimulatedStepsTest {
 
   /** The id of a timer is part of the ids of the work that its turn begins, such as a task of {@code advanced}. */
   @Test
-  void aRunWithTheIdsOfLevel12HasItsDeadlineTimerToo() {
+  void aNamedRunHasTheDeadlineTimerOfLevel12() {
     start(flow -> flow.signal(NAME).await());
-    code = code.taskIdsByArguments(false);
 
-    call(node -> node.service(Order.class, "order/2").start(""));
-
-    assertThat(call(node -> node.partition("order/2").timers(null, 9)).stream()).map(timer -> timer.id())
-        .contains("deadline");
+    assertThat(partition(run -> run.timers(null, 9)).stream()).map(timer -> timer.id()).contains("deadline");
   }
 
   private void restore(String backup, UnaryOperator<String> clusterId) throws IOException {
@@ -401,7 +407,8 @@ class SimulatedStepsTest {
   }
 
   @Test
-  void anActorsOwnTimersTakeNeitherASleepNorTheDeadlineAway() {
+  void anActorsOwnTimersTakeNeitherASleepNorTheDeadlineOfAnInferredRunAway() {
+    stored = InferredRow.IDS_BY_ARGUMENTS;
     start(DEADLINE, flow -> {
       flow.sleep("rest", Duration.ofSeconds(4)).await();
       book(flow, "pay", "ann").await();
@@ -446,7 +453,7 @@ class SimulatedStepsTest {
 
   @Test
   void aQuickStepLeavesItsCheckupToTheNextStepWhoseLostTaskIsFound() {
-    startNamed(SimulatedStepsTest::bookTwiceSlowly);
+    startWithoutDeadline(SimulatedStepsTest::bookTwiceSlowly);
     Instant first = nextCheckup();
     finishSlowTaskAfter(Duration.ofMillis(300), "second");
     assertThat(nextCheckup()).isEqualTo(first);
@@ -457,7 +464,7 @@ class SimulatedStepsTest {
 
   @Test
   void aCheckupThatCameEarlyIsNotRepeated() {
-    startNamed(SimulatedStepsTest::bookTwiceSlowly);
+    startWithoutDeadline(SimulatedStepsTest::bookTwiceSlowly);
     Instant first = nextCheckup();
     finishSlowTaskAfter(Duration.ofMillis(600), "second");
 
@@ -467,7 +474,7 @@ class SimulatedStepsTest {
 
   @Test
   void aWaitAfterAQuickStepPostponesTheCheckup() {
-    startNamed(flow -> {
+    startWithoutDeadline(flow -> {
       book(flow, "first", "slow").await();
       flow.signal(NAME).await();
     });
@@ -478,8 +485,8 @@ class SimulatedStepsTest {
   }
 
   @Test
-  void aLaterEventBringsBackTheCancelledCheckupOfANamedRun() {
-    startNamed(flow -> book(flow, "pay", "slow").await());
+  void aLaterEventBringsBackTheCancelledCheckupOfARun() {
+    startWithoutDeadline(flow -> book(flow, "pay", "slow").await());
     cancelAllTimers();
     partition(run -> run.cancelTask("pay"));
     cluster.runFor(Duration.ofSeconds(2));

@@ -10,12 +10,11 @@ import io.borough.workflows.WorkflowActor;
 import io.borough.workflows.WorkflowDeclaration;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Reserves the items of an order, waits for its approval, pays, sleeps, commits and ships. A named run pays with a
+ * Reserves the items of an order, waits for its approval, pays, sleeps, commits and ships. It pays with a
  * token that follows from the time of the approval, which a restore changes.
  */
 final class CheckoutActor extends WorkflowActor<Order, String> implements Checkout {
@@ -27,22 +26,19 @@ final class CheckoutActor extends WorkflowActor<Order, String> implements Checko
     super(declaration);
   }
 
-  @SuppressWarnings("deprecation") // WorkflowDeclaration.of
-  static WorkflowDeclaration<Order, String> declare(boolean named) {
-    BiFunction<Flow, Order, String> method = (flow, order) -> run(flow, order, named);
-    return (named ? WorkflowDeclaration.named(Order.class, String.class, method).keysByName()
-        : WorkflowDeclaration.of(Order.class, String.class, method)).signals(APPROVAL);
+  static WorkflowDeclaration<Order, String> declare() {
+    return WorkflowDeclaration.named(Order.class, String.class, CheckoutActor::run).keysByName().signals(APPROVAL);
   }
 
-  private static String run(Flow flow, Order order, boolean named) {
-    IntFunction<Step<Void>> reserve = index -> reserve(flow, named ? "reserve-" + index : "reserve", order, index);
+  private static String run(Flow flow, Order order) {
+    IntFunction<Step<Void>> reserve = index -> reserve(flow, "reserve-" + index, order, index);
     IntStream.range(0, order.together()).mapToObj(reserve).toList().forEach(Step::await);
     IntStream.range(order.together(), order.items().size()).forEach(index -> reserve.apply(index).await());
     if (!flow.signal(APPROVAL, Duration.ofMillis(order.waitMs())).await()
         .orElseThrow(() -> new HandlerException(408, LAPSED, "nobody has decided"))) {
       throw new HandlerException(403, REJECTED, "the order is not approved");
     }
-    String token = named ? "token-" + flow.now().hashCode() : null;
+    String token = "token-" + flow.now().hashCode();
     String receipt = flow.callTask(Effect.PAY, Payments.class, bank -> bank.charge(flow.id(), order, token))
         .undo((bank, charged) -> bank.refund(flow.id(), order, charged)).await();
     flow.sleep("pack", Duration.ofMillis(order.sleepMs())).await();

@@ -94,7 +94,7 @@ public final class Checkouts implements Workload {
     List<Future<String>> deployed = new ArrayList<>();
     deployed.add(node.deployService(StockActor.PREFIX + "*", Stock.class, () -> new StockActor(users, () -> ++ticks),
         new ActorOptions()));
-    WorkflowDeclaration<Order, String> usual = CheckoutActor.declare(choices.isOn("named checkouts", 0.5));
+    WorkflowDeclaration<Order, String> usual = CheckoutActor.declare();
     for (Kind kind : Kind.values()) {
       WorkflowDeclaration<Order, String> declaration = switch (kind) {
         case USUAL -> usual;

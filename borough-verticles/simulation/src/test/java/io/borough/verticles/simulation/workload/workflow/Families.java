@@ -50,7 +50,7 @@ import java.util.stream.Stream;
 /**
  * Random workflows give up, race, start children and continue. Users signal and cancel them, and an operator retries,
  * restarts, terminates and erases. Every run ends, each effect stands once or is undone, each task keeps its id, and no
- * signal is lost. All that holds in a restored cluster too. The runs of odd seeds are named.
+ * signal is lost. All that holds in a restored cluster too.
  */
 public final class Families implements Workload {
   private static final int MAX_ROOTS = 30; // the calm phase may be long
@@ -90,14 +90,9 @@ public final class Families implements Workload {
     return true;
   }
 
-  private boolean isNamed() {
-    return choices.seed() % 2 != 0;
-  }
-
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
-    WorkflowDeclaration<Input, Notes> usual =
-        MemberActor.declare(isNamed(), () -> users.random().nextBoolean());
+    WorkflowDeclaration<Input, Notes> usual = MemberActor.declare(() -> users.random().nextBoolean());
     WorkflowDeclaration<Input, Notes> declaration =
         choices.isOn("families have a deadline", 0.4) ? usual.deadline(Duration.ofSeconds(3)) : usual;
     node.tasks(Supplies.class, task -> provider.attempt(vertx, task),
@@ -293,7 +288,7 @@ public final class Families implements Workload {
     close(at).forEach((partition, status) -> runs.put(partition, read(at, partition, status)));
     runs.keySet().removeAll(erased);
     List<Effect> journal = journal(at);
-    new FamilyAudit(isNamed(), runs, journal, provider, erased).check();
+    new FamilyAudit(runs, journal, provider, erased).check();
 
     List<Round> rounds = runs.values().stream().flatMap(run -> run.diary().rounds().stream()).toList();
     Set<String> ids = rounds.stream().map(Round::id).collect(Collectors.toSet());

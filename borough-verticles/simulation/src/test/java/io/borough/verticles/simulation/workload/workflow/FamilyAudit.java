@@ -20,13 +20,11 @@ import java.util.Set;
 /**
  * Compares the ended runs of {@link Families} with their effects.
  *
- * @param named whether the runs are named
  * @param runs by their partitions, without the erased ones
  * @param journal of the stock
  * @param erased the partitions that may have forgotten what they had done
  */
-record FamilyAudit(boolean named, Map<String, Ended> runs, List<Effect> journal, Provider provider,
-    Set<String> erased) {
+record FamilyAudit(Map<String, Ended> runs, List<Effect> journal, Provider provider, Set<String> erased) {
   /** A run, with the result, the stored signals and the commit of its last round. */
   record Ended(Diary diary, Notes result, List<String> storedSignals, boolean hasCommitted) {}
 
@@ -65,16 +63,12 @@ record FamilyAudit(boolean named, Map<String, Ended> runs, List<Effect> journal,
     }
   }
 
-  /**
-   * Requires that a round has seen the oldest signals in their order, and returns the later ones. Under the deprecated
-   * rules it misses those that the losers of its races have kept.
-   */
+  /** Requires that a round has seen the oldest signals in their order, and returns the later ones. */
   private List<String> take(List<String> waiting, Notes notes, String what) {
     List<String> later = waiting;
     for (String signal : notes.signals()) {
       int missed = later.indexOf(signal);
-      assertThat(missed).as("the signals that a round has missed before %s in %s", signal, what)
-          .isBetween(0, named ? 0 : later.size());
+      assertThat(missed).as("the signals that a round has missed before %s in %s", signal, what).isZero();
       later = later.subList(missed + 1, later.size());
     }
     return later;

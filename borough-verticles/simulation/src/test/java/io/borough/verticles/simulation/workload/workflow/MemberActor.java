@@ -19,12 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Makes the random {@link Move moves} of each round, and then continues or returns. A named run begins the steps of a
+ * Makes the random {@link Move moves} of each round, and then continues or returns. A run begins the steps of a
  * move in any order. Its tasks and children get a token that follows from the time, the outcomes and the signals so
  * far, all of which a restore may change.
  */
@@ -42,18 +41,17 @@ final class MemberActor extends WorkflowActor<Member.Input, Member.Notes> implem
     this.observer = observer;
   }
 
-  /** The supplier tells a named run whether to begin the steps of a move from the last to the first. */
-  @SuppressWarnings("deprecation") // WorkflowDeclaration.of
-  static WorkflowDeclaration<Input, Notes> declare(boolean named, BooleanSupplier descends) {
-    BiFunction<Flow, Input, Notes> method = (flow, input) -> run(flow, input, named, named && descends.getAsBoolean());
-    return (named ? WorkflowDeclaration.named(Input.class, Notes.class, method).keysByName()
-        : WorkflowDeclaration.of(Input.class, Notes.class, method)).signals(NEWS);
+  /** The supplier tells a run whether to begin the steps of a move from the last to the first. */
+  static WorkflowDeclaration<Input, Notes> declare(BooleanSupplier descends) {
+    return WorkflowDeclaration
+        .named(Input.class, Notes.class, (flow, input) -> run(flow, input, descends.getAsBoolean()))
+        .keysByName().signals(NEWS);
   }
 
-  private static Notes run(Flow flow, Input input, boolean named, boolean descends) {
+  private static Notes run(Flow flow, Input input, boolean descends) {
     Notes notes = new Notes(flow.id(), new TreeMap<>(), new ArrayList<>());
     for (Move move : Move.of(flow.id(), input.generations() > 0)) {
-      String token = named ? "token-" + (flow.now() + " " + notes + " " + input).hashCode() : null;
+      String token = "token-" + (flow.now() + " " + notes + " " + input).hashCode();
       List<Step<?>> steps = new ArrayList<>();
       for (int count = move.actions().size(), index = 0; index < count; index++) {
         Action action = move.actions().get(descends ? count - 1 - index : index);

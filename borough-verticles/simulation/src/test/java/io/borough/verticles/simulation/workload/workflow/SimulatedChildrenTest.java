@@ -10,21 +10,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.Entry;
 import io.borough.ScanOptions;
-import io.borough.error.HandlerException;
-import io.borough.impl.message.RingMessages.LeaveRequest;
-import io.borough.impl.topology.FeatureLevel;
-import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingSplit;
-import io.borough.impl.transport.Messenger;
 import io.borough.options.ActorOptions;
-import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
-import io.borough.verticles.offline.HeldLevel;
 import io.borough.verticles.offline.Restore;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
@@ -53,15 +46,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Children beside erasures, splits and restores, and the steps of feature level 13 in a cluster below that level. */
+/** Children beside erasures, splits and restores. */
 @NodeTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of, Flow.task
 class SimulatedChildrenTest {
   private static final Signal<String> GO = Signal.of("go", String.class);
   private static final List<String> PARTS = IntStream.range(0, 16).mapToObj(number -> "part" + number).toList();
   private static final String PARENT = "parent";
-  private static final List<String> FIELDS_OF_LEVEL_12 = List.of("format", "id", "version", "state", "number",
-      "started", "ended", "open", "failure", "blockedBy");
 
   @RegisterExtension
   private final Scenario scenario = new Scenario();
@@ -81,27 +71,20 @@ class SimulatedChildrenTest {
   /** The input names the partition, and says what the run does. */
   static final class JobActor extends WorkflowActor<String, String> implements Job {
     JobActor() {
-      super(WorkflowDeclaration.of(String.class, String.class, JobActor::run).signals(GO));
+      super(WorkflowDeclaration.named(String.class, String.class, JobActor::run).signals(GO));
     }
 
     static String run(Flow flow, String job) {
-      return switch (job) {
-        case PARENT -> all(flow, PARTS.stream().map(part -> flow.child(part, Job.class, "job/" + part, part)).toList());
-        case "all" -> all(flow, List.of(work(flow, "one"), work(flow, "two")));
-        case "limit" -> work(flow, job).giveUpAfter(Duration.ofMinutes(1)).await();
-        case "first" -> flow.first("race", List.of(work(flow, job), flow.signal(GO))).await();
-        case "continue" -> flow.continueWith("all");
-        case "fail" -> throw new HandlerException(409, "FAILS", "the job always fails");
-        default -> {
-          work(flow, "begin " + job).undo(works -> works.work("undo " + job)).await();
-          flow.signal(GO).await();
-          yield work(flow, "end " + job).await();
-        }
-      };
+      if (job.equals(PARENT)) {
+        return all(flow, PARTS.stream().map(part -> flow.child(part, Job.class, "job/" + part, part)).toList());
+      }
+      work(flow, "begin " + job).undo(works -> works.work("undo " + job)).await();
+      flow.signal(GO).await();
+      return work(flow, "end " + job).await();
     }
 
     private static UndoableStep<Works, String> work(Flow flow, String what) {
-      return flow.task(what, Works.class, works -> works.work(what));
+      return flow.callTask(what, Works.class, works -> works.work(what));
     }
 
     private static String all(Flow flow, List<? extends Step<String>> steps) {
@@ -127,44 +110,6 @@ class SimulatedChildrenTest {
       }, new TaskOptions());
       return node.borough().deployService("job/*", Job.class, JobActor::new, new ActorOptions());
     });
-  }
-
-  @Test
-  void atLevel12NewStepsStoreNothingAndBeginOnceTheLevelHasRisen() throws IOException {
-    HeldLevel.seed(new BoroughOptions().setShards(1).setDataDir(cluster.firstDataFolder().toString()),
-        FeatureLevel.LEVEL_12);
-    cluster.options(options -> options.setRedundancy(0));
-    cluster.await(cluster.join().started());
-    List<String> waiting = List.of(PARENT, "limit", "first", "continue");
-    Stream.concat(waiting.stream(), Stream.of("all", "fail")).forEach(this::start);
-    assertThat(await("all", SUCCEEDED).result()).isEqualTo("one,two");
-    String failed = await("fail", FAILED).id();
-    call(node -> Workflows.restart(node, "job/fail"));
-    assertThat(await("fail", FAILED).id()).isNotEqualTo(failed);
-    assertStoresNothingNew("fail");
-    for (String job : waiting) {
-      call(node -> Workflows.retry(node, "job/" + job));
-      assertThat(await(job, BLOCKED).blockedBy().reason()).isEqualTo("FEATURE_LEVEL");
-      assertStoresNothingNew(job);
-    }
-    assertThat(entriesOf(PARTS.get(0))).isEmpty();
-    assertThat(attempts).containsExactlyInAnyOrder("one", "two");
-
-    Messenger messenger = cluster.node(0).messenger();
-    call(node -> messenger.request(messenger.busId(), new LeaveRequest(new NodeId("older")), 5_000));
-
-    assertThat(await("limit", SUCCEEDED).result()).isEqualTo("limit");
-    assertThat(await("first", SUCCEEDED).result()).isEqualTo("first");
-    assertThat(await("continue", SUCCEEDED).result()).isEqualTo("one,two");
-    awaitChildren();
-    finish(PARTS);
-  }
-
-  private void assertStoresNothingNew(String job) {
-    Map<String, Entry> entries =
-        entriesOf(job).stream().collect(Collectors.toMap(entry -> entry.key().toString(), entry -> entry));
-    assertThat(entries.keySet()).as(job).filteredOn(key -> key.startsWith(":")).containsOnly(":input", ":run");
-    assertThat(entries.get(":run").value().toJsonObject().fieldNames()).as(job).isSubsetOf(FIELDS_OF_LEVEL_12);
   }
 
   @Test

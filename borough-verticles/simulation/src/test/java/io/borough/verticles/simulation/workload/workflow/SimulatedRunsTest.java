@@ -32,7 +32,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a caller gets who awaits the result of a run, and what a lone run costs until then. */
 @NodeTest
-@SuppressWarnings("deprecation") // WorkflowDeclaration.of
 class SimulatedRunsTest {
   private static final int ROUNDS = 15;
   private static final Duration REST = Duration.ofMillis(113); // no multiple of a period of the nodes
@@ -59,7 +58,7 @@ class SimulatedRunsTest {
 
   static final class CountActor extends WorkflowActor<Integer, Integer> implements Count {
     CountActor() {
-      super(WorkflowDeclaration.of(Integer.class, Integer.class, CountActor::run));
+      super(WorkflowDeclaration.named(Integer.class, Integer.class, CountActor::run));
     }
 
     static Integer run(Flow flow, Integer input) {
@@ -77,7 +76,7 @@ class SimulatedRunsTest {
     private static final Signal<Boolean> YES = Signal.of("yes", Boolean.class);
 
     VoteActor() {
-      super(WorkflowDeclaration.of(String.class, String.class, VoteActor::run).signals(YES).keepFor(KEPT));
+      super(WorkflowDeclaration.named(String.class, String.class, VoteActor::run).signals(YES).keepFor(KEPT));
     }
 
     static String run(Flow flow, String motion) {
