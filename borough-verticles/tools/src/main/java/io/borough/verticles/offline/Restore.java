@@ -202,7 +202,7 @@ public final class Restore {
     group.publish();
   }
 
-  static void seedSystem(Ring ring, GroupSeed group) throws IOException {
+  private static void seedSystem(Ring ring, GroupSeed group) throws IOException {
     try (StoreSeed store = StoreSeed.make(ShardId.SYSTEM, group.folder(), null)) {
       store.apply(1, 1, null);
       Recovery.storeRing(store, ring);

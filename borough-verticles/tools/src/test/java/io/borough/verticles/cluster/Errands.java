@@ -9,7 +9,6 @@ import io.borough.TaskResult;
 import io.borough.ViewRow;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.cli.node.PreparedNode;
-import io.borough.verticles.kit.PreparedRelease;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -80,15 +79,6 @@ public interface Errands {
       node.task("errand", new TaskOptions(), task -> Future.succeededFuture(task.payload()));
       node.view("errands", 1, "errands/*",
           (partition, entry) -> List.of(new ViewRow(Buffer.buffer(partition), entry.key())));
-    }
-  }
-
-  /** The same node on the jars of the release of level 10. */
-  final class ReleasedNode {
-    private ReleasedNode() {}
-
-    public static void main(String[] arguments) throws ReflectiveOperationException {
-      PreparedRelease.run(Node::prepare, arguments);
     }
   }
 }

@@ -7,15 +7,12 @@ import io.borough.Borough;
 import io.borough.ChangeOptions;
 import io.borough.View;
 import io.borough.ViewRow;
-import io.borough.error.ErrorCode;
-import io.borough.error.UnavailableException;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.RingInfo;
 import io.borough.info.ShardInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;
-import io.borough.testing.Futures;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.testing.Seeds;
@@ -47,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that the release of level 10 has founded grows from three processes to six while it serves. */
+/** A cluster that the newest release has founded grows from three processes to six while it serves. */
 @ProcessTest
 @LongTest
 class GrowthTest {
@@ -89,7 +86,7 @@ class GrowthTest {
   @Test
   @Timeout(value = 25, unit = TimeUnit.MINUTES)
   void noCallFailsTheSumStaysAndAllSixRunTurns() throws Exception {
-    String release = PreviousBuild.LEVEL_10.classPath() + File.pathSeparator + locationOf(Ledger.class)
+    String release = PreviousBuild.RELEASE.classPath() + File.pathSeparator + locationOf(Ledger.class)
         + File.pathSeparator + locationOf(GrowthTest.class);
     String actor = LedgerActor.class.getName();
     try (ForkedCluster cluster = new ForkedCluster(folder.resolve("cluster"), "--actor", "ledger/*=" + actor,
@@ -134,7 +131,6 @@ class GrowthTest {
 
   private static void upgrade(ForkedCluster cluster, Borough client) {
     for (ForkedNode node : cluster.nodes()) {
-      assertThat(Futures.failureCode(client.admin().split(1))).isEqualTo(ErrorCode.UNSUPPORTED);
       assertThat(node.stop()).isZero();
       node.running(null).given(EAGER).launch().awaitReady();
       cluster.awaitSettled();
@@ -176,12 +172,7 @@ class GrowthTest {
       patiently().until(() -> Files.size(paid) > 0 || !released.isAlive());
       Stream.generate(() -> cluster.launch(cluster.make().given(EAGER))).limit(3).toList()
           .forEach(ForkedNode::awaitReady);
-      cluster.awaitSettled();
-      patiently().untilAsserted(() ->
-          assertThat(cluster.node(0).api().send("GET", "/status", null).body()).contains("client"));
-      assertThat(await(client.ring()).shards()).hasSize(4);
-      patiently().ignoreExceptionsInstanceOf(UnavailableException.class)
-          .until(() -> await(client.admin().split(1)) == 4);
+      patiently().until(() -> await(client.ring()).shards().size() > 4);
       int count = Files.readAllLines(paid).size();
       patiently().until(() -> Files.readAllLines(paid).size() > count + LEDGERS || !released.isAlive());
       released.getOutputStream().write('\n');

@@ -6,7 +6,7 @@ import io.borough.options.Role;
 import io.borough.options.Transport;
 import java.util.List;
 
-/** A client for the jars of level 11, which prints whether a cluster rests, resumes it, and splits a shard. */
+/** A client for the jars of a release, which prints whether a cluster rests, resumes it, and splits a shard. */
 final class ReleasedOperator {
   private ReleasedOperator() {}
 

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The distribution of an earlier build, whose nodes must run beside this build's.
+ * The distribution of an earlier build, which tests run beside this one.
  *
  * <p>It is built from the repository's history and kept below {@code target}, unless a system property names the folder
  * of a distribution that is built already. Thread: the test's.
@@ -20,23 +20,11 @@ public enum PreviousBuild {
   /** The newest release, 14.0, which has feature level 14. */
   RELEASE("987cc1bb", "borough.previousBuild"),
 
-  /** The release 13.1, the last with feature level 13. */
+  /** The release 13.1, the last with feature level 13, whose nodes and clients this build refuses. */
   RELEASE_13_1("95a22771", "borough.buildOfRelease131"),
 
   /** The first release of feature level 13, which has no named workflows, exchanges or growing windows. */
-  LEVEL_13("3d3bd62e", "borough.buildOfLevel13"),
-
-  /** The release of feature level 12. */
-  LEVEL_12("ac397c99", "borough.buildOfLevel12"),
-
-  /** The release of feature level 11, which has no workflows, totals of views or operators' limits of tasks. */
-  LEVEL_11("6c434568", "borough.buildOfLevel11"),
-
-  /** The release of feature level 10, which has no splits, migrations, timers by cron or backups of the log. */
-  LEVEL_10("911ddea8", "borough.buildOfLevel10"),
-
-  /** The release of feature level 8, which has no messages, tasks, feeds or backups. */
-  LEVEL_8("f4286c65", "borough.buildOfLevel8");
+  LEVEL_13("3d3bd62e", "borough.buildOfLevel13");
 
   private static final Path DISTRIBUTION = Path.of("borough-verticles", "target", "borough");
   private static final List<String> EXAMPLES_AND_DEPENDENTS =

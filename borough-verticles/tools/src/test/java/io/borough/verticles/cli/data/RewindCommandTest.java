@@ -28,7 +28,6 @@ import io.borough.WriteBatch;
 import io.borough.error.HandlerException;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.node.AbstractNode;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -45,7 +44,6 @@ import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cluster.lives.DataFiles;
 import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.kit.LocalCluster;
-import io.borough.verticles.offline.HeldLevel;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -582,65 +580,6 @@ class RewindCommandTest {
     assertThatThrownBy(() -> await(wide.importFrom(endsAfterAWrite))).hasMessageContaining("Nothing was written");
 
     assertThat(await(wide.get(KEY))).hasToString("good");
-  }
-
-  @Test
-  void atLevel12ARewindWarnsThatTasksStayAndItsUndoFileSuitsEveryNode() throws IOException {
-    try (LocalCluster other = new LocalCluster(folder.resolve("other")).withShards(1)) {
-      BoroughOptions options = other.options(0).setHttpPort(0);
-      target = folder.resolve("backups");
-      options.getBackup().setTo(target.toString()).setLogEveryMs(3_600_000);
-      HeldLevel.seed(options, FeatureLevel.LEVEL_12);
-      serving = other.add(options);
-      serving.task("hangs", new TaskOptions(), task -> Promise.<Payload>promise().future());
-      serving.turns("p", turn -> {
-        turn.startTask("t", "hangs", null);
-        return Future.succeededFuture();
-      });
-      await(serving.admin().backupLog());
-      put("p", "good");
-      String time = await(serving.admin().backupLog()).toString();
-      put("p", "bad");
-      await(serving.request("p", Payload.of(null)));
-
-      Run rewind = run("rewind", "p", "--at", time, "--force");
-
-      assertThat(rewind.out()).contains("which stay open", "rewound");
-      assertThat(rewind.err()).contains("below feature level 13 a rewind cancels no task");
-      assertThat(undo()).content().contains("\"version\":2");
-      assertThat(await(serving.partition("p").tasks(null, 9))).hasSize(1);
-    }
-  }
-
-  @Test
-  void atLevel11ARewindAndItsUndoReplaceThePartitionAndAnExactFileIsRefused() throws IOException {
-    done("rewind", "exact", "--at", spoil("exact"), "--undo", folder + "/exact");
-    try (LocalCluster other = new LocalCluster(folder.resolve("other")).withShards(1)) {
-      BoroughOptions options = other.options(0).setHttpPort(0);
-      target = folder.resolve("backups");
-      options.getBackup().setTo(target.toString()).setLogEveryMs(3_600_000);
-      HeldLevel.seed(options, FeatureLevel.LEVEL_11);
-      serving = other.add(options);
-      await(serving.admin().backupLog());
-      put("p", "good");
-      await(serving.partition("p").setTimer("far", Instant.now().plus(Duration.ofDays(1)), null));
-      String past = done("export", "p");
-      String time = await(serving.admin().backupLog()).toString();
-      put("p", "bad");
-      await(serving.partition("p").cancelTimer("far"));
-      String present = done("export", "p");
-
-      assertThat(failed("rewind", "p", "--at", time, "--keep-tasks")).contains("cancels all tasks");
-      Run rewind = run("rewind", "p", "--at", time);
-      assertThat(rewind.exitCode()).as(rewind.err()).isZero();
-      assertThat(rewind.err()).contains("below feature level 12 a rewind also writes");
-      assertThat(done("export", "p")).isEqualTo(past);
-      done("import", "p", undo().toString());
-      assertThat(done("export", "p")).isEqualTo(present);
-
-      assertThat(failed("import", "p", folder + "/exact")).contains("UNSUPPORTED", "feature level 12");
-      assertThat(done("export", "p")).isEqualTo(present);
-    }
   }
 
   @Test

@@ -6,24 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.Turn;
-import io.borough.error.ErrorCode;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.TaskLimits;
-import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
-import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.cli.Run;
 import io.borough.verticles.cli.shell.ExitCodes;
-import io.borough.verticles.kit.CapturedLog;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
-import io.borough.verticles.offline.HeldLevel;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -119,27 +111,6 @@ class TaskLimitsCommandTest {
   void aRateIsReadAndPrintedWithItsUnit(String given, int attempts, long perMs, String printed) {
     assertThat(run("rated", "--rate", given).out()).isEqualTo("rated is limited to " + printed + "\n");
     assertThat(stored("rated").ofOperator()).isEqualTo(new TaskLimits.Limits(attempts, Duration.ofMillis(perMs), 0));
-  }
-
-  @Test
-  void atLevel11ASettingIsRefusedAndALimitInTheCodeIsWarnedOf(@TempDir Path folder) throws IOException {
-    try (LocalCluster held = new LocalCluster(folder).withShards(1).withRequestTimeoutMs(60_000);
-        CapturedLog log = new CapturedLog()) {
-      BoroughOptions options = held.options(0);
-      HeldLevel.seed(options, FeatureLevel.LEVEL_11);
-      Borough old = held.add(options);
-      Promise<Void> attempted = Promise.promise();
-      old.task("mail", new TaskOptions().setClusterRunning(1), task -> {
-        attempted.tryComplete();
-        return Future.succeededFuture();
-      });
-      old.turns("shop", turn -> order(turn, "mail"));
-      await(old.request("shop", Payload.of("order")));
-
-      await(attempted.future());
-      log.awaitLine("feature level 11", "limits for the tasks mail");
-      assertThat(Futures.failureCode(old.admin().pauseTasks("mail"))).isEqualTo(ErrorCode.UNSUPPORTED);
-    }
   }
 
   /** {@code BOROUGH_RATE} may be meant for a migration or a benchmark. */
