@@ -223,7 +223,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     DataFolder folder = data.home().folder();
     return new SchemaHost(data.home().nodeId(), client.cluster(), client.routes(), client.membership(),
         () -> functionContext(data.network().vertx()), resources, client.ticker(), folder.schemas(), folder.ring(),
-        client.views());
+        folder.storedLevel(), client.views());
   }
 
   /**

@@ -13,6 +13,7 @@ import io.borough.impl.message.RingMessages.JoinRequest;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ClusterIds;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
@@ -25,6 +26,7 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 
 /**
@@ -48,6 +50,7 @@ final class ClusterJoin {
   private boolean founding; // or about to found
   private boolean busy; // a step is under way
   private boolean saving;
+  private boolean lifting; // the folder is being marked as lifted
   private boolean systemGroupOpen;
   private boolean confirmed; // the coordinator has seen this node's row since this start
   private boolean closed;
@@ -111,6 +114,12 @@ final class ClusterJoin {
       }
       return;
     }
+    if (refusal == null && !ready.future().isComplete() && !(record.hasCluster() && admitted().succeeded())) {
+      BoroughException tooOld = oldRelease(record);
+      if (tooOld != null) {
+        refuse("starting", tooOld);
+      }
+    }
     if (refusal == null && !ready.future().isComplete()) {
       node.base().refresh(context, this::baseChanged);
       if (record.hasCluster() && announcements.isOver()) {
@@ -143,13 +152,37 @@ final class ClusterJoin {
     BoroughException failure = life.failure();
     if (failure == null) {
       if (!record.hasCluster() || confirmed || announcements.isOver() && life.haveAllAnswered()) {
-        admitted.tryComplete();
+        admit();
       }
     } else if (announcements.isOver()) { // so that a clone is told where its original runs
       refuse("checking its data folder", failure);
       if (ready.future().succeeded()) {
         outdated.complete(failure);
       }
+    }
+  }
+
+  /**
+   * Returns the refusal of a start beside nodes that run below {@link FeatureLevel#OLDEST}, or null. They could not
+   * read the entries that this node writes. A node without a cluster must neither join theirs nor found another one.
+   */
+  private BoroughException oldRelease(NodeRecord record) {
+    return node.liveNodes().tooOld().stream()
+        .filter(peer -> !record.hasCluster() || peer.clusterId().equals(record.clusterId()))
+        .map(peer -> FeatureLevel.tooOld("node " + peer.node().nodeId() + " at " + peer.node().address(),
+            peer.node().featureLevel()))
+        .findFirst().orElseGet(replicator::tooOld);
+  }
+
+  /** Lets the replicas open, once no earlier release opens the folder any more. */
+  private void admit() {
+    if (!node.folder().awaitsLift()) {
+      admitted.tryComplete();
+    } else if (!lifting) {
+      lifting = true;
+      context.executeBlocking(Executors.callable(node.folder()::saveLift)).onSuccess(saved -> step())
+          .onFailure(cause -> refuse("lifting its data folder",
+              ErrorCode.DATA_DIR_UNUSABLE.failure("dataDir: " + cause.getMessage(), cause)));
     }
   }
 
@@ -222,6 +255,10 @@ final class ClusterJoin {
     begin("founding", announcements.requireAll()
         .compose(all -> requestPromises())
         .compose(promised -> {
+          BoroughException tooOld = oldRelease(node.record());
+          if (tooOld != null) {
+            return Future.failedFuture(tooOld);
+          }
           BootstrapDecision.Choice choice = decide();
           if (closed || choice.step() != BootstrapDecision.Step.FOUND || node.base().doubt() != null) {
             return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(choice.why()));
@@ -300,6 +337,9 @@ final class ClusterJoin {
           if (ring == null || !ring.clusterId().equals(member.clusterId())) {
             return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(member.node().address() + " belongs to cluster "
                 + member.clusterId() + ", but replied with a ring of another cluster"));
+          }
+          if (ring.featureLevel() < FeatureLevel.OLDEST) {
+            return Future.failedFuture(FeatureLevel.tooOld("the running cluster", ring.featureLevel()));
           }
           LOG.info("Node {} joins cluster {} ({})", node.nodeId(), ring.clusterName(), ring.clusterId());
           return save(node.record().memberOf(ring.clusterId(), ring.shard(ShardId.SYSTEM).groupId()))

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
  * {@code ring.bin}, the last ring that the node knew; {@code shards/<groupId>}, its replicas; {@code shards/owner}, the
  * id of the node that the replicas belong to. The folder is private to the user that runs the node.
  *
- * <p>Every method but {@link #node}, {@link #ring} and {@link #shards} blocks on the disk and belongs on a worker, one
- * call at a time. Those three return what is in memory and may be called on any thread.
+ * <p>Every method that opens, saves or closes blocks on the disk and belongs on a worker, one call at a time. The
+ * others return what is in memory and may be called on any thread.
  */
 public final class DataFolder implements AutoCloseable {
   private static final Logger LOG = EscapingLogger.of(DataFolder.class);
@@ -47,6 +47,7 @@ public final class DataFolder implements AutoCloseable {
   private final FileChannel lockFile;
   private volatile NodeRecord node; // written by open and save only
   private volatile Ring ring;
+  private volatile int storedLevel = FeatureLevel.OLDEST;
 
   private DataFolder(Path folder, FileChannel lockFile) {
     this.folder = folder;
@@ -159,7 +160,9 @@ public final class DataFolder implements AutoCloseable {
             + " nothing since: borough adopt --data " + folder);
       }
       node = record;
-      ring = readRing();
+      Ring stored = readRing();
+      storedLevel = record.storedLevel(stored);
+      ring = stored == null ? null : stored.lifted();
       if (record.hasCluster()) {
         AbandonedCluster.deleteIn(shards());
       }
@@ -240,7 +243,7 @@ public final class DataFolder implements AutoCloseable {
       return null;
     }
     try {
-      Ring copy = RingFile.read(bytes);
+      Ring copy = RingFile.readAsStored(bytes);
       if (copy.clusterId().equals(node.clusterId())) {
         return copy;
       }
@@ -261,6 +264,29 @@ public final class DataFolder implements AutoCloseable {
   /** Returns the last ring that was saved, or null. */
   public Ring ring() {
     return ring;
+  }
+
+  /** Returns the feature level that the folder had when it was opened, or the lowest one that it may have had. */
+  public int storedLevel() {
+    return storedLevel;
+  }
+
+  /** Returns whether no replica may open before {@link #saveLift}, because earlier releases still open the folder. */
+  boolean awaitsLift() {
+    return storedLevel < FeatureLevel.OLDEST && node.format() < NodeRecord.LIFTED;
+  }
+
+  /**
+   * Makes the releases that do not lift rings refuse a folder that {@link #awaitsLift}.
+   *
+   * @throws io.borough.error.StorageException when {@code node.json} was not written
+   */
+  void saveLift() {
+    if (awaitsLift()) {
+      save(node.lifted());
+      LOG.info("dataDir: {} has feature level {} from now on, and earlier releases refuse it", folder,
+          FeatureLevel.OLDEST);
+    }
   }
 
   /** Returns the folder of the replicas; each is in a folder named by its Raft group. */
@@ -309,6 +335,7 @@ public final class DataFolder implements AutoCloseable {
    * @throws io.borough.error.StorageException when it was not written
    */
   public void save(Ring next) {
+    saveLift(); // only the file that is replaced shows that the folder had a lower level
     if (next.featureLevel() > FeatureLevel.BASE && node.format() < NodeRecord.LEVELS) {
       save(node.withLevels());
     }
@@ -322,6 +349,7 @@ public final class DataFolder implements AutoCloseable {
     save(node.withoutCluster());
     Files.deleteIfExists(ringFile());
     ring = null;
+    storedLevel = FeatureLevel.OLDEST;
   }
 
   private static void write(Path file, byte[] bytes) {

@@ -59,7 +59,9 @@ final class LifeCheck {
   /** Asks the live nodes for their rings, at the first call. Returns whether all have answered or have timed out. */
   boolean haveAllAnswered() {
     if (asked == null) {
-      GetNewerRing request = new GetNewerRing(node.ring() == null ? 0 : node.ring().epoch());
+      long known = node.ring() == null ? 0 : node.ring().epoch();
+      // Before a lift the known ring is asked for too, because its level shows whether the sender has lifted it.
+      GetNewerRing request = new GetNewerRing(node.folder().awaitsLift() ? 1 : known);
       asked = Future.join(node.members(node.clusterId()).stream().map(member -> ask(member, request)).toList());
       if (!asked.isComplete()) {
         asked.onComplete(answered -> changed.run());

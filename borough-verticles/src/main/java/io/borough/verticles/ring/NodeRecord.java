@@ -1,8 +1,11 @@
 package io.borough.verticles.ring;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.ClusterIds;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +17,7 @@ import java.util.zip.CRC32C;
 /**
  * The content of {@code node.json}: which node a data folder belongs to.
  *
- * @param format 1, or {@link #LEVELS}
+ * @param format 1, {@link #LEVELS} or {@link #LIFTED}
  * @param clusterName the name of the cluster that the folder was made for
  * @param clusterId the id of the node's cluster; empty until the node has founded or joined one
  * @param nodeId chosen at random when the folder is made; stays the same over restarts
@@ -47,6 +50,12 @@ public record NodeRecord(
    * that know no levels read format 1 only, and so refuse the folder: their replicas would stop at the log.
    */
   static final int LEVELS = 2;
+
+  /**
+   * The format of a folder whose ring was lifted to feature level 14. Its fields are those of format 1. The releases up
+   * to 14.0 refuse it: they would take the stored ring's level for that of a log that has later entries.
+   */
+  static final int LIFTED = 3;
 
   private static final String CHECKSUM = "checksum";
   private static final int NODE_ID_BYTES = 5;
@@ -104,6 +113,24 @@ public record NodeRecord(
         folder, life);
   }
 
+  /** Returns the record that versions which do not lift rings refuse. */
+  NodeRecord lifted() {
+    return new NodeRecord(LIFTED, clusterName, clusterId, nodeId, incarnation, systemGroup, founding, ports, left,
+        folder, life);
+  }
+
+  /**
+   * Returns the lowest feature level that this folder's replicas may have stored as their cluster's.
+   *
+   * @param copy the folder's copy of the ring, as it was stored; null when it is lost
+   */
+  int storedLevel(Ring copy) {
+    if (!hasCluster()) {
+      return FeatureLevel.OLDEST;
+    }
+    return copy == null ? ClusterIds.foundingLevelOf(clusterId) : copy.featureLevel();
+  }
+
   /** Returns the record of the same node in a folder that is identified like this. */
   NodeRecord in(String identity) {
     return new NodeRecord(format, clusterName, clusterId, nodeId, incarnation, systemGroup, founding, ports, left,
@@ -155,9 +182,9 @@ public record NodeRecord(
     try {
       JsonObject json = new JsonObject(new String(bytes, StandardCharsets.UTF_8));
       int format = json.getInteger("format", 0);
-      if (format > LEVELS) {
+      if (format > LIFTED) {
         throw ErrorCode.FORMAT_TOO_NEW.failure("dataDir: " + where + " has format " + format
-            + ", written by a newer version; this one reads up to " + LEVELS);
+            + ", written by a newer version; this one reads up to " + LIFTED);
       }
       Object expected = json.remove(CHECKSUM); // files of earlier versions have none
       if (expected != null && !expected.equals(checksum(json))) {

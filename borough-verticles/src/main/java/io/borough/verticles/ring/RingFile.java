@@ -17,12 +17,17 @@ final class RingFile {
   }
 
   /**
-   * Reads the bytes that {@link #toBytes} returned.
+   * Reads the bytes that {@link #toBytes} returned, and returns the ring {@linkplain Ring#lifted lifted}.
    *
    * @throws IllegalArgumentException when the bytes are damaged
    * @throws io.borough.error.RejectedException {@code FORMAT_TOO_NEW} when the ring has a later feature level
    */
   static Ring read(byte[] bytes) {
+    return readAsStored(bytes).lifted();
+  }
+
+  /** Reads like {@link #read}, but keeps the feature level that the ring was stored with. */
+  static Ring readAsStored(byte[] bytes) {
     WireReader wire = new WireReader(bytes);
     wire.version(VERSION);
     int checksum = wire.int32();
@@ -31,7 +36,7 @@ final class RingFile {
     if (checksum != checksum(body)) {
       throw new IllegalArgumentException("its checksum differs");
     }
-    return Ring.readStored(new WireReader(body));
+    return Ring.readAsStored(new WireReader(body));
   }
 
   private static int checksum(byte[] body) {

@@ -6,6 +6,7 @@ import io.borough.impl.message.RingMessages.GetNewerRing;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.logging.EscapingLogger;
@@ -32,6 +33,7 @@ final class RingReplicator {
   private final Context context;
   private final LocalNode node;
   private final Set<String> refused = new HashSet<>(); // clusters that the log has a warning of
+  private BoroughException tooOld; // of the last ring that was refused for its level, or null
   private boolean saving;
   private boolean closed;
   private long nextSaveNanos;
@@ -50,11 +52,18 @@ final class RingReplicator {
   /** Takes a ring of this node's cluster if it is newer than the known one. */
   void take(Ring ring) {
     String own = node.clusterId();
-    if (ring.clusterId().equals(own)) {
+    if (ring.clusterId().equals(own) && ring.featureLevel() < FeatureLevel.OLDEST) {
+      tooOld = FeatureLevel.tooOld("the running cluster", ring.featureLevel());
+    } else if (ring.clusterId().equals(own)) {
       node.routes().setRing(ring);
     } else if (!own.isEmpty()) {
       warnOf(ring.clusterId());
     }
+  }
+
+  /** Returns the refusal of a ring that a node has sent without lifting it; null if none has. */
+  BoroughException tooOld() {
+    return tooOld;
   }
 
   private void warnOf(String clusterId) {

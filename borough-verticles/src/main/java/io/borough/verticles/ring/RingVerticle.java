@@ -151,8 +151,9 @@ public final class RingVerticle extends VerticleBase {
   /**
    * Returns a future of this node being UP in the ring with its present addresses. Completes on the verticle's event
    * loop. Fails when the cluster refuses the node ({@code WRONG_CLUSTER}, {@code NODE_LEFT}, {@code CORRUPT_DATA}),
-   * when its folder cannot be written, or when the verticle stops. Has no deadline: {@link #waitingFor} describes what
-   * a slow start is waiting for. Any thread may call, also before the verticle is deployed.
+   * when it runs a release that is too old ({@code UNSUPPORTED}), when the folder cannot be written, or when the
+   * verticle stops. Has no deadline: {@link #waitingFor} describes what a slow start is waiting for. Any thread may
+   * call, also before the verticle is deployed.
    */
   public Future<Void> ready() {
     return ready.future();

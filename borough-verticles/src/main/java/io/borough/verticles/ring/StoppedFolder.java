@@ -2,6 +2,7 @@ package io.borough.verticles.ring;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.io.DurableFiles;
@@ -12,6 +13,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -128,11 +130,24 @@ public final class StoppedFolder implements AutoCloseable {
    * copy: the next start takes it for the node's own.
    */
   public void save(Ring next) throws IOException {
-    DurableFiles.replace(folder.resolve("ring.bin"), RingFile.toBytes(next));
     Path file = folder.resolve("node.json");
     NodeRecord record = NodeRecord.read(Files.readAllBytes(file), file.toString());
+    if (record.storedLevel(ringAsStored()) < FeatureLevel.OLDEST) {
+      record = record.lifted();
+      DurableFiles.replace(file, record.toBytes()); // first, because only the former ring shows the lower level
+    }
+    DurableFiles.replace(folder.resolve("ring.bin"), RingFile.toBytes(next));
     DurableFiles.replace(file,
         record.memberOf(next.clusterId(), next.shard(ShardId.SYSTEM).groupId()).in("").toBytes());
+  }
+
+  /** Returns null when {@code ring.bin} is lost or damaged. */
+  private Ring ringAsStored() throws IOException {
+    try {
+      return RingFile.readAsStored(Files.readAllBytes(folder.resolve("ring.bin")));
+    } catch (NoSuchFileException | IllegalArgumentException e) {
+      return null;
+    }
   }
 
   /**

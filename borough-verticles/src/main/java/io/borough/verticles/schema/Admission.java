@@ -59,7 +59,7 @@ final class Admission {
     this.accepted = accepted;
     this.store = new SchemaStore(host.cluster().partition(FeedScope.SCHEMA_PARTITION, CALL_MS));
     this.upgraded = accepted.list().digests().isEmpty() && host.savedRing() != null
-        && !Feature.SCHEMAS.isAvailable(host.savedRing().featureLevel());
+        && !Feature.SCHEMAS.isAvailable(host.savedLevel());
     host.routes().onRing(ring -> noteLevel());
     noteLevel();
     host.resources().add(() -> {

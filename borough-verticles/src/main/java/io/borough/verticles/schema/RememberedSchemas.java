@@ -48,7 +48,7 @@ final class RememberedSchemas {
   }
 
   boolean hasLevel() {
-    return Feature.SCHEMAS.isAvailable(host.routes().featureLevel());
+    return host.routes().ring() != null && Feature.SCHEMAS.isAvailable(host.routes().featureLevel());
   }
 
   /** Reads the history each time, since new code may just have been accepted. */

@@ -18,6 +18,8 @@ import java.util.function.Supplier;
  * @param contexts creates a context beside the node's own
  * @param file where the node notes the schemas that it has served
  * @param savedRing the ring that the data folder had before this run, or null
+ * @param savedLevel the feature level with which that ring was stored, before it was lifted
  */
 public record SchemaHost(NodeId nodeId, ClusterClient cluster, RoutingTable routes, LiveNodes liveNodes,
-    Supplier<Context> contexts, ResourceStack resources, Ticker ticker, Path file, Ring savedRing, Views views) {}
+    Supplier<Context> contexts, ResourceStack resources, Ticker ticker, Path file, Ring savedRing, int savedLevel,
+    Views views) {}

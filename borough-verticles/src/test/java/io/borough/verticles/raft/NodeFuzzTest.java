@@ -10,6 +10,7 @@ import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.MessageType;
@@ -66,7 +67,8 @@ class NodeFuzzTest {
       FrameMessenger peer = await(Messengers.open(vertx, options.getClusterName(), clusterId, options.getStream()));
       Membership members = await(Membership.open(vertx, peer));
       members.setSelf(new NodeAnnouncement(peer.busId(), false,
-          new RingNode(new NodeId("peer"), "", "h", 0, 0, 0, -1, "", 1, NodeState.UP), clusterId, List.of(), true));
+          new RingNode(new NodeId("peer"), "", "h", 0, 0, 0, -1, "", 1, NodeState.UP,
+              FeatureLevel.NEWEST), clusterId, List.of(), true));
       BusId target = await().until(() -> members.byNodeId(new NodeId(node.nodeId())), Objects::nonNull).busId();
       Trials.run(Integer.getInteger("borough.messages", 100_000) / BATCH, values -> {
         await(Future.join(Stream.generate(() -> MessageFuzzTest.message(TYPES, values)).filter(Objects::nonNull)

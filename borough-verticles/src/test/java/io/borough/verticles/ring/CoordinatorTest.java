@@ -15,6 +15,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.Inbound;
@@ -49,7 +50,7 @@ class CoordinatorTest {
   private final Queue<BoroughException> refusals = new ArrayDeque<>(); // of the next writes; guarded by itself
   private final List<Ring> committed = new ArrayList<>();
   private final List<String> audited = new ArrayList<>();
-  private final Ring start = DataFolderTest.ring("c1", 1);
+  private final Ring start = DataFolderTest.ring("c1", 1).lifted();
   private Vertx vertx;
   private FakeBus bus;
   private Coordinator coordinator;
@@ -83,7 +84,7 @@ class CoordinatorTest {
   }
 
   private static Ring added(Ring ring) {
-    return ring.withNode(new RingNode(nodeId("n2"), "i", "h", 1, 2, 3, -1, "", 1, NodeState.UP));
+    return ring.withNode(new RingNode(nodeId("n2"), "i", "h", 1, 2, 3, -1, "", 1, NodeState.UP, FeatureLevel.NEWEST));
   }
 
   /** On one event loop, as the verticle does. */

@@ -74,7 +74,7 @@ class DataFolderCrashTest {
       folder.save(folder.node().withPorts(new NodeRecord.Ports(life + 1, 2, 3, -1)));
       note(folder);
       if (life >= 1) {
-        folder.save(DataFolderTest.ring("c1", life));
+        folder.save(DataFolderTest.ring("c1", life).lifted());
         note(folder);
       }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.ClusterIds;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Life;
 import io.borough.impl.topology.Ring;
@@ -24,6 +25,8 @@ import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @ProcessTest
 class DataFolderTest {
@@ -88,7 +91,7 @@ class DataFolderTest {
     }
     try (DataFolder folder = DataFolder.open(folder(), "borough")) {
       assertThat(folder.node()).isEqualTo(founder);
-      assertThat(folder.ring()).isEqualTo(ring);
+      assertThat(folder.ring()).isEqualTo(ring.lifted());
     }
   }
 
@@ -161,7 +164,7 @@ class DataFolderTest {
   void aFolderOfANewerFormatIsRefusedAndLeftAsItIs() throws IOException {
     DataFolder.open(folder(), "borough").close();
     Path file = folder().resolve("node.json");
-    String newer = Files.readString(file).replace("\"format\" : 1", "\"format\" : 3");
+    String newer = Files.readString(file).replace("\"format\" : 1", "\"format\" : 4");
     Files.writeString(file, newer);
     assertRefused(() -> DataFolder.open(folder(), "borough"), ErrorCode.FORMAT_TOO_NEW);
     assertThat(Files.readString(file)).isEqualTo(newer);
@@ -256,6 +259,58 @@ class DataFolderTest {
     assertRefused(() -> DataFolder.open(folder(), "borough"), ErrorCode.FORMAT_TOO_NEW);
   }
 
+  /** The second start follows a crash right after the first one has marked the folder. */
+  @ParameterizedTest
+  @CsvSource({"0, 3", "13, 3", "14, 2"})
+  void aRingBelowLevel14IsLiftedAndItsFolderGetsFormat3(int level, int format) {
+    Ring stored = store("c1", level);
+    for (int start = 0; start < 2; start++) {
+      try (DataFolder folder = DataFolder.open(folder(), "borough")) {
+        assertThat(folder.ring()).returns(14, Ring::featureLevel).returns(stored.epoch(), Ring::epoch);
+        assertThat(folder.ring().nodes()).map(RingNode::featureLevel).containsExactly(14);
+        assertThat(folder.storedLevel()).isEqualTo(level);
+        assertThat(folder.awaitsLift()).isEqualTo(start == 0 && level < 14);
+        folder.saveLift();
+        assertThat(folder.node().format()).isEqualTo(format);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"13, 3", "14, 2"})
+  void withoutItsRingOnlyAFolderOfAClusterThatWasFoundedAtLevel14KeepsItsFormat(int foundingLevel, int format)
+      throws IOException {
+    Ring stored = store(ClusterIds.of(GROUP, foundingLevel), 14);
+    Files.delete(folder().resolve("ring.bin"));
+    try (DataFolder folder = DataFolder.open(folder(), "borough")) {
+      folder.save(stored);
+      assertThat(folder.node().format()).isEqualTo(format);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"13, 3", "14, 2"})
+  void aRecoveryLiftsAFolderToo(int level, int format) throws IOException {
+    Ring stored = store("c1", level);
+    try (StoppedFolder folder = StoppedFolder.openToChange(folder())) {
+      folder.save(stored.lifted());
+    }
+    try (DataFolder folder = DataFolder.open(folder(), "borough")) {
+      assertThat(folder.node().format()).isEqualTo(format);
+    }
+  }
+
+  /** Leaves the folder as a release with a feature level does. */
+  private Ring store(String clusterId, int level) {
+    Ring base = ring(clusterId, 7);
+    Ring ring = base.withFeatureLevel(level, List.of(base.nodes().getFirst().withFeatureLevel(level)));
+    try (DataFolder folder = DataFolder.open(folder(), "borough")) {
+      folder.save(folder.node().memberOf(clusterId, GROUP));
+      folder.save(ring);
+    }
+    return ring;
+  }
+
   /** The formats are read by every later version. */
   @Test
   void theFormatsAreTheseBytes() {
@@ -290,8 +345,9 @@ class DataFolderTest {
     Ring ring = ring("c1", 1);
     byte[] bytes = HexFormat.of().parseHex(RING_BIN);
     assertThat(HexFormat.of().formatHex(RingFile.toBytes(ring))).isEqualTo(RING_BIN);
-    assertThat(RingFile.read(bytes)).isEqualTo(ring);
-    assertThat(RingFile.read(HexFormat.of().parseHex(RING_BIN_BEFORE))).isEqualTo(ring);
+    assertThat(RingFile.readAsStored(bytes)).isEqualTo(ring);
+    assertThat(RingFile.read(bytes)).isEqualTo(ring.lifted());
+    assertThat(RingFile.readAsStored(HexFormat.of().parseHex(RING_BIN_BEFORE))).isEqualTo(ring);
   }
 
   static Ring ring(String clusterId, long epoch) {

@@ -78,7 +78,6 @@ final class RingCluster implements AfterEachCallback {
   private BusId leader; // bus id
   private int lives;
   volatile UnaryOperator<List<String>> names = base -> base; // what a look-up of a base finds
-  int featureLevel = FeatureLevel.NEWEST; // that the next node reads
   volatile boolean hangs; // whether the cluster manager answers nothing
   final List<String> absent = new CopyOnWriteArrayList<>(); // on the bus, and not heard by anybody
   boolean electing = true; // whether the node that opens the founded group comes to lead it
@@ -114,7 +113,7 @@ final class RingCluster implements AfterEachCallback {
       routes = new RoutingTable(busId, Ticker.SYSTEM);
       NodeRecord record = folder.node();
       own = new RingNode(record.nodeId(), record.incarnation(), "127.0.0.1", port, port + 1, port + 2, -1, "", 1,
-          NodeState.UP, featureLevel);
+          NodeState.UP, FeatureLevel.NEWEST);
       ring = new RingVerticle(options, own, folder, messenger, this, routes,
           new BaseNames(options, own.host(), base -> names.apply(base), RunningTime.TICKER), failures::add);
       await(messenger.handle(new MessageDispatcher(Service.RAFT)
@@ -128,7 +127,7 @@ final class RingCluster implements AfterEachCallback {
     @Override
     public Collection<NodeAnnouncement> all() {
       synchronized (RingCluster.this) {
-        return hellos.values().stream().filter(hello -> !isForeign(hello)).toList();
+        return hellos.values().stream().filter(hello -> !isForeign(hello) && !isTooOld(hello)).toList();
       }
     }
 
@@ -137,6 +136,17 @@ final class RingCluster implements AfterEachCallback {
       synchronized (RingCluster.this) {
         return hellos.values().stream().filter(hello -> isForeign(hello) && hello.data()).toList();
       }
+    }
+
+    @Override
+    public Collection<NodeAnnouncement> tooOld() {
+      synchronized (RingCluster.this) {
+        return hellos.values().stream().filter(hello -> !isForeign(hello) && isTooOld(hello) && hello.data()).toList();
+      }
+    }
+
+    private boolean isTooOld(NodeAnnouncement hello) {
+      return hello.node().featureLevel() < FeatureLevel.OLDEST;
     }
 
     private boolean isForeign(NodeAnnouncement hello) {
@@ -168,10 +178,7 @@ final class RingCluster implements AfterEachCallback {
 
     @Override
     public void setSelf(NodeAnnouncement own) {
-      synchronized (RingCluster.this) {
-        hellos.put(own.busId(), own);
-      }
-      listeners.forEach(Runnable::run);
+      announce(own);
     }
 
     /** What it says of itself. */
@@ -202,6 +209,14 @@ final class RingCluster implements AfterEachCallback {
     void unheard() {
       forget(busId);
     }
+  }
+
+  /** Everybody hears a node. */
+  void announce(NodeAnnouncement hello) {
+    synchronized (this) {
+      hellos.put(hello.busId(), hello);
+    }
+    listeners.forEach(Runnable::run);
   }
 
   /** Nobody hears a node any more. */

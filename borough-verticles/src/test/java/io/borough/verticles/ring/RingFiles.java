@@ -16,6 +16,13 @@ public final class RingFiles {
     return RingFile.read(Files.readAllBytes(data.resolve("ring.bin")));
   }
 
+  /** Does to a stopped node's folder what a start does before it opens the replicas. */
+  public static void markLifted(Path data, String clusterName) {
+    try (DataFolder folder = DataFolder.open(data, clusterName)) {
+      folder.saveLift();
+    }
+  }
+
   /** Returns whether the ring of one folder has a later life of the node than another folder; false when unreadable. */
   public static boolean outdates(Path witness, Path copy) {
     try {

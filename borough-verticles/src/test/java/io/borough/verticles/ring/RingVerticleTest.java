@@ -22,7 +22,6 @@ import io.borough.impl.message.RingMessages.MoveCompleted;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.Service;
-import io.borough.impl.message.backup.BackupMessages.ResumeRequest;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -38,15 +37,12 @@ import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.ring.RingCluster.Member;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @UnitTest
 @Order(1) // a slow class that began last would leave a core idle
@@ -222,7 +218,8 @@ class RingVerticleTest {
     await().until(() -> node.ring.waitingFor().contains("somebody"));
     assertFails(cluster.bus.node(busId("x")).request(node.busId, new BootstrapRequest(), 5_000), ErrorCode.UNAVAILABLE);
     for (int port : new int[] {300, 100}) { // one that comes after it, and one that comes before
-      RingNode other = new RingNode(nodeId("n" + port), "i", "127.0.0.1", port, 0, 0, -1, "", 1, NodeState.UP);
+      RingNode other = new RingNode(nodeId("n" + port), "i", "127.0.0.1", port, 0, 0, -1, "", 1, NodeState.UP,
+          FeatureLevel.NEWEST);
       Messenger messenger = cluster.bus.node(busId("other" + port));
       node.setSelf(new NodeAnnouncement(busId("other" + port), true, other, "", List.of(), false));
       Future<?> asked = messenger.request(node.busId, new BootstrapRequest(), 5_000);
@@ -273,7 +270,8 @@ class RingVerticleTest {
     Member first = cluster.start("a", 100, options());
     await(first.ring.ready());
     assertThat(first.ring.otherCluster()).isNull();
-    RingNode other = new RingNode(nodeId("n9"), "i", "127.0.0.1", 900, 0, 0, -1, "", 1, NodeState.UP);
+    RingNode other = new RingNode(nodeId("n9"), "i", "127.0.0.1", 900, 0, 0, -1, "", 1, NodeState.UP,
+        FeatureLevel.NEWEST);
     NodeAnnouncement hello = new NodeAnnouncement(busId("other"), true, other, "c9", List.of(), false);
     first.setSelf(hello);
     await().until(() -> first.ring.otherCluster() != null);
@@ -293,7 +291,8 @@ class RingVerticleTest {
     Member second = cluster.start("b", 200, options(FIRST));
     await(second.ring.ready());
     second.kill();
-    RingNode other = new RingNode(nodeId("n9"), "i", "127.0.0.1", 900, 0, 0, -1, "", 1, NodeState.UP);
+    RingNode other = new RingNode(nodeId("n9"), "i", "127.0.0.1", 900, 0, 0, -1, "", 1, NodeState.UP,
+        FeatureLevel.NEWEST);
     first.setSelf(new NodeAnnouncement(busId("other"), true, other, "c9", List.of(), false));
     Member again = cluster.start("b", 250, options(FIRST));
     await(again.ring.ready());
@@ -306,7 +305,8 @@ class RingVerticleTest {
   void anEmptyNodeThatMeetsTwoClustersFailsBeforeItIsInARing() throws Exception {
     Member first = cluster.start("a", 100, options());
     await(first.ring.ready());
-    RingNode other = new RingNode(nodeId("n9"), "i", "127.0.0.1", 900, 0, 0, -1, "", 1, NodeState.UP);
+    RingNode other = new RingNode(nodeId("n9"), "i", "127.0.0.1", 900, 0, 0, -1, "", 1, NodeState.UP,
+        FeatureLevel.NEWEST);
     first.setSelf(new NodeAnnouncement(busId("other"), true, other, "c9", List.of(), false));
     Member second = cluster.start("b", 200, options(FIRST));
     assertFails(second.ring.ready(), ErrorCode.WRONG_CLUSTER);
@@ -500,7 +500,7 @@ class RingVerticleTest {
     Ring known = first.routes.ring();
     RingReply reply = await(second.messenger.<RingReply>request(first.busId, new GetNewerRing(0), 5_000));
     assertThat(reply.ring()).isEqualTo(known);
-    Ring newer = new Ring(known.clusterName(), known.clusterId(), 1_000, known.nodes(), known.shards(), List.of());
+    Ring newer = known.withEpoch(1_000);
     second.routes.setRing(newer);
     reply = await(second.messenger.<RingReply>request(first.busId, new GetNewerRing(newer.epoch()), 5_000));
     assertThat(reply.ring()).isNull();
@@ -522,45 +522,6 @@ class RingVerticleTest {
     assertThat(cluster.table().node(second.nodeId())).isNull();
   }
 
-  /** The first entry of a newer format would stop the replicas of a node that cannot read it. */
-  @Test
-  void theFeatureLevelRisesWhenTheLastNodeReadsIt() throws Exception {
-    cluster.featureLevel = FeatureLevel.BASE;
-    Member first = cluster.start("a", 100, options());
-    await(first.ring.ready());
-    cluster.featureLevel = FeatureLevel.NEWEST;
-    Member second = cluster.start("b", 200, options(FIRST));
-    await(second.ring.ready());
-    await().until(() -> cluster.table().equals(second.folder.ring()));
-    assertThat(second.routes.featureLevel()).as("beside a former version").isEqualTo(FeatureLevel.BASE);
-    assertThat(second.folder.node().format()).isEqualTo(1);
-    first.kill();
-    Member upgraded = cluster.start("a", 100, options());
-    cluster.lead(upgraded);
-    await().until(() -> second.routes.featureLevel() == FeatureLevel.NEWEST);
-    await().until(() -> cluster.table().equals(second.folder.ring()));
-    assertThat(cluster.table().nodes()).extracting(RingNode::featureLevel).containsOnly(FeatureLevel.NEWEST);
-    assertThat(second.folder.node().format()).as("which a former version refuses").isEqualTo(NodeRecord.LEVELS);
-  }
-
-  /** Such a client ignores the pause and the split of a ring above its level, and such a data node must refuse it. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void onlyAClientOfLevel11IsToldThatLevelInRepliesAndNews(boolean data) throws Exception {
-    Member first = cluster.start("a", 100, options());
-    await(first.ring.ready());
-    Messenger released = cluster.bus.node(busId("released"));
-    Promise<Ring> pushed = Promise.promise();
-    await(released.handle(
-        new MessageDispatcher(Service.RING).on(RingChanged.class, news -> pushed.tryComplete(news.message().ring()))));
-    RingNode row = new RingNode(nodeId("released"), "", "h", 0, 0, 0, -1, "", 1, NodeState.UP, 11);
-    first.setSelf(new NodeAnnouncement(released.busId(), data, row, cluster.table().clusterId(), List.of(), false));
-
-    assertThat(List.of(released.<RingReply>request(first.busId, new GetNewerRing(0), 5_000).map(RingReply::ring),
-        released.<RingReply>request(first.busId, new ResumeRequest(), 5_000).map(RingReply::ring), pushed.future()))
-        .map(ring -> await(ring).featureLevel()).containsOnly(data ? FeatureLevel.NEWEST : 11);
-  }
-
   @Test
   void aStrangerGetsNoFirstRingThatRestsButOneWithAnOldRingGetsTheTrueLevel() throws Exception {
     Member first = cluster.start("a", 100, options());
@@ -577,10 +538,63 @@ class RingVerticleTest {
   void aNodeThatCannotReadTheFeatureLevelIsRefused() throws Exception {
     Member first = cluster.start("a", 100, options());
     await(first.ring.ready());
-    cluster.featureLevel = FeatureLevel.BASE;
-    Member former = cluster.start("b", 200, options(FIRST));
-    assertFails(former.ring.ready(), ErrorCode.FORMAT_TOO_NEW);
+    RingNode former = new RingNode(nodeId("n9"), "i", "127.0.0.1", 900, 0, 0, -1, "", 1, NodeState.UP, 13);
+    assertFails(cluster.bus.node(busId("former")).request(first.busId, new JoinRequest(former, ""), 5_000),
+        ErrorCode.FORMAT_TOO_NEW);
     assertThat(cluster.table().node(former.nodeId())).isNull();
+  }
+
+  @Test
+  void aFolderIsLiftedOnlyOnceNoNodeOfAnOldReleaseRuns() throws Exception {
+    Ring stored = foundAtLevel13();
+    Member refused = startBeside(13, stored);
+    assertFails(refused.ring.admitted(), ErrorCode.UNSUPPORTED);
+    assertThat(refused.ring.ready().cause()).hasMessageContaining("node n9 at 127.0.0.1:900 has feature level 13");
+    assertThat(refused.folder.node().format()).isEqualTo(NodeRecord.LEVELS);
+    refused.kill();
+    cluster.forget(busId("other"));
+
+    Member lifted = cluster.start("a", 100, options());
+    await(lifted.ring.admitted());
+    assertThat(lifted.folder.node().format()).isEqualTo(NodeRecord.LIFTED);
+    assertThat(lifted.routes.ring()).isEqualTo(stored.lifted());
+  }
+
+  /** Release 14.0 stays at a lower level while a node of an earlier release is down. */
+  @Test
+  void aFolderIsNotLiftedBesideANodeThatSendsARingOfItsFormerLevel() throws Exception {
+    Member refused = startBeside(FeatureLevel.OLDEST, foundAtLevel13());
+    assertFails(refused.ring.admitted(), ErrorCode.UNSUPPORTED);
+    assertThat(refused.folder.node().format()).isEqualTo(NodeRecord.LEVELS);
+  }
+
+  @Test
+  void anEmptyNodeFoundsNoClusterBesideANodeOfAnOldRelease() throws Exception {
+    Member refused = startBeside(13, DataFolderTest.ring("c1", 1));
+    assertFails(refused.ring.ready(), ErrorCode.UNSUPPORTED);
+    assertThat(refused.folder.node().hasCluster()).isFalse();
+  }
+
+  /** Leaves the folder "a" as the release 13.1 does, and returns its ring. */
+  private Ring foundAtLevel13() {
+    try (DataFolder folder = DataFolder.open(cluster.folder("a"), "borough")) {
+      NodeRecord node = folder.node();
+      RingNode row = new RingNode(node.nodeId(), node.incarnation(), "h", 1, 2, 3, -1, "", 1, NodeState.UP, 13);
+      Ring ring = Ring.founded("borough", "c1", row, UUID.randomUUID(), 1, UUID::randomUUID).withRedundancy(2);
+      folder.save(node.memberOf("c1", ring.shard(ShardId.SYSTEM).groupId()));
+      folder.save(ring);
+      return ring;
+    }
+  }
+
+  /** Starts the node "a" beside a node that announces a level, and has a ring. */
+  private Member startBeside(int level, Ring ring) throws Exception {
+    Messenger other = cluster.bus.node(busId("other"));
+    await(other.handle(new MessageDispatcher(Service.RING).on(GetNewerRing.class,
+        asked -> asked.reply(new RingReply(ring.epoch() > asked.message().epoch() ? ring : null)))));
+    RingNode row = new RingNode(nodeId("n9"), "i", "127.0.0.1", 900, 0, 0, -1, "", 1, NodeState.UP, level);
+    cluster.announce(new NodeAnnouncement(other.busId(), true, row, ring.clusterId(), List.of(), false));
+    return cluster.start("a", 100, options());
   }
 
   @Test

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The nodes of other clusters of the same name on the bus. This node only records their presence and exchanges no
- * messages with them, so only the carrier shows that they have left.
+ * Nodes on the bus that this node does not work with: those of other clusters of the same name, or those of releases
+ * that are too old. This node only records their presence, so only the carrier shows that they have left.
  *
  * <p>Thread: any may read; the messenger's thread writes.
  */
@@ -40,6 +40,11 @@ final class ForeignNodes {
 
   Collection<NodeAnnouncement> all() {
     return known.all();
+  }
+
+  /** Returns the announcement of the node with a bus id, or null. */
+  NodeAnnouncement byBusId(BusId busId) {
+    return known.byBusId(busId);
   }
 
   /**

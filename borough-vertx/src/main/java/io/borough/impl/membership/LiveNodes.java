@@ -1,6 +1,7 @@
 package io.borough.impl.membership;
 
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -36,6 +37,12 @@ public interface LiveNodes {
 
   /** Returns what live data nodes announce that belong to another cluster of this name. */
   Collection<NodeAnnouncement> foreign();
+
+  /**
+   * Returns what live data nodes announce that run a release below {@link FeatureLevel#OLDEST}. Such nodes and clients
+   * are not among {@link #all}, and their messages are refused.
+   */
+  Collection<NodeAnnouncement> tooOld();
 
   /**
    * Returns what a node announced last that has this node's node id and another bus id, or null. It is this node's

@@ -1,5 +1,6 @@
 package io.borough.impl.membership;
 
+import io.borough.error.BoroughException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.ContextListeners;
@@ -9,6 +10,7 @@ import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.MembershipMessages.PatternVersion;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.Inbound;
@@ -48,6 +50,7 @@ public final class Membership implements LiveNodes {
   private final Context context;
   private final Announcements announcements;
   private final ForeignNodes foreign;
+  private final ForeignNodes tooOld;
   private final NodeIdRivals rivals;
   private final ContextListeners<Void> changes;
   private volatile AnnouncedNodes known = AnnouncedNodes.EMPTY;
@@ -70,6 +73,7 @@ public final class Membership implements LiveNodes {
     this.context = messenger.context();
     this.announcements = messenger.carrier().announcements();
     this.foreign = new ForeignNodes(context, announcements, messenger.ticker());
+    this.tooOld = new ForeignNodes(context, announcements, messenger.ticker());
     this.rivals = new NodeIdRivals(vertx, this::replace);
     this.changes = new ContextListeners<>(vertx);
   }
@@ -92,12 +96,15 @@ public final class Membership implements LiveNodes {
       Predicate<BusId> there = busId -> busId.instance().equals(node);
       remove(there);
       changed(foreign.remove(there));
+      changed(tooOld.remove(there));
     });
     messenger.onNodeJoined(node -> publishOften());
     messenger.onPeerConnected(this::askUnknown);
     messenger.memberCheck(this::isOurs);
+    messenger.releaseCheck(this::refusalOf);
     checkTimer = Ticks.every(vertx, messenger.ticker(), CHECK_MS, tick -> {
       foreign.check().onSuccess(this::changed);
+      tooOld.check().onSuccess(this::changed);
       pingUnmet();
     });
     return messenger.handle(new MessageDispatcher(Service.MEMBERSHIP)
@@ -198,6 +205,11 @@ public final class Membership implements LiveNodes {
   }
 
   @Override
+  public List<NodeAnnouncement> tooOld() {
+    return tooOld.all().stream().filter(NodeAnnouncement::data).toList();
+  }
+
+  @Override
   public Future<List<String>> absent() {
     Promise<List<String>> checked = Promise.promise();
     context.runOnContext(now -> announcements.missing(
@@ -207,7 +219,7 @@ public final class Membership implements LiveNodes {
 
   /** Returns the instance of each node that has sent an announcement. */
   private Stream<String> announced() {
-    return Stream.concat(known.all().stream(), foreign.all().stream())
+    return Stream.of(known.all(), foreign.all(), tooOld.all()).flatMap(Collection::stream)
         .map(announcement -> announcement.busId().instance());
   }
 
@@ -248,6 +260,10 @@ public final class Membership implements LiveNodes {
       } else {
         acceptForeign(announcement);
       }
+      return;
+    }
+    if (announcement.node().featureLevel() < FeatureLevel.OLDEST) {
+      acceptTooOld(announcement);
       return;
     }
     if (announcement.data()) {
@@ -343,6 +359,33 @@ public final class Membership implements LiveNodes {
     if (isToBeAnswered) {
       publish();
     }
+  }
+
+  /** Records a node or client of an old release. It learns of this node, so that it calls, and is told the refusal. */
+  private void acceptTooOld(NodeAnnouncement announcement) {
+    if (known.byBusId(announcement.busId()) != null) {
+      return; // a process keeps its release, so another one has used its bus id
+    }
+    if (tooOld.byBusId(announcement.busId()) == null) {
+      messenger.refusals().tooOld(describe(announcement), announcement.node().featureLevel());
+    }
+    boolean isToBeAnswered = tooOld.add(announcement.withAnswer(false));
+    changed(true);
+    if (isToBeAnswered) {
+      publish();
+    }
+  }
+
+  /** Returns why a peer's messages are refused, or null. */
+  private BoroughException refusalOf(BusId peer) {
+    NodeAnnouncement old = tooOld.byBusId(peer);
+    return old == null || known.byBusId(peer) != null ? null
+        : FeatureLevel.tooNew(describe(old), old.node().featureLevel(), FeatureLevel.OLDEST);
+  }
+
+  private static String describe(NodeAnnouncement peer) {
+    return peer.data() ? "node " + peer.node().nodeId() + " at " + peer.node().address()
+        : peer.node().nodeId() + " on " + peer.node().host();
   }
 
   /** Asks an unknown node for its announcement, because that node may not know of its removal. */

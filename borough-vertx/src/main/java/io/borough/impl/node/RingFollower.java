@@ -11,6 +11,7 @@ import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.Service;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.Inbound;
@@ -80,7 +81,7 @@ final class RingFollower extends VerticleBase {
     this.named = Set.copyOf(self.base());
   }
 
-  /** Completes with the first ring; fails when there are several clusters to choose from. */
+  /** Completes with the first ring; fails when there are several clusters, or the cluster's release is too old. */
   Future<Void> ready() {
     return ready.future();
   }
@@ -137,6 +138,10 @@ final class RingFollower extends VerticleBase {
         String clusterId = clusterOf(named, membership.all(), absent.isEmpty() && base.isComplete());
         if (clusterId != null) {
           membership.setSelf(new NodeAnnouncement(self.busId(), false, self.node(), clusterId, self.base(), true));
+        } else if (absent.isEmpty() && base.isComplete()) {
+          for (NodeAnnouncement old : membership.tooOld()) {
+            ready.tryFail(FeatureLevel.tooOld("the node at " + old.node().address(), old.node().featureLevel()));
+          }
         }
         ask(FIRST_ASK_MS);
       } catch (BoroughException e) {
@@ -203,7 +208,12 @@ final class RingFollower extends VerticleBase {
   }
 
   private void take(Ring ring) {
-    if (ring.clusterId().equals(membership.clusterId())) {
+    if (!ring.clusterId().equals(membership.clusterId())) {
+      return;
+    }
+    if (ring.featureLevel() < FeatureLevel.OLDEST) {
+      ready.tryFail(FeatureLevel.tooOld("the running cluster", ring.featureLevel()));
+    } else {
       routes.setRing(ring);
       ready.tryComplete();
     }

@@ -7,8 +7,8 @@ import io.borough.error.ErrorCode;
  * Tells what every node of the cluster can read. Formats and messages that earlier versions do not know are used only
  * from their level on, so that a cluster may run two versions side by side while its nodes are replaced.
  *
- * <p>"Every node" means every data node: a client may be of an earlier version at any level. What a client receives
- * grows only as {@link io.borough.impl.wire} says.
+ * <p>"Every node" means every data node: a client may be of any version from {@link #OLDEST} on. What a client
+ * receives grows only as {@link io.borough.impl.wire} says.
  *
  * <p>A level never falls. Thread: any.
  */
@@ -67,6 +67,12 @@ public interface FeatureLevel {
   /** What the table of feature levels in {@code docs/reference/formats.md} lists for level 14. */
   int LEVEL_14 = 14;
 
+  /**
+   * The lowest level of a running cluster. A stored ring of a lower level is lifted when it is read, and nodes and
+   * clients of a lower level are refused. Log entries, stores and backups of every level are still read.
+   */
+  int OLDEST = LEVEL_14;
+
   /** The highest level that this version reads. */
   int NEWEST = LEVEL_14;
 
@@ -83,5 +89,15 @@ public interface FeatureLevel {
   static BoroughException tooNew(String node, int readable, int level) {
     return ErrorCode.FORMAT_TOO_NEW.failure("the cluster has feature level " + level + ", which never falls, and "
         + node + " reads levels up to " + readable + ": start the node with the version that the other nodes run");
+  }
+
+  /**
+   * Returns the failure of a node or client of this version that meets a running cluster below {@link #OLDEST}.
+   *
+   * @param what names the node or the ring that has the level
+   */
+  static BoroughException tooOld(String what, int level) {
+    return ErrorCode.UNSUPPORTED.failure(what + " has feature level " + level + ", and this version runs only with"
+        + " level " + OLDEST + " or higher: stop all nodes of the cluster, and then start them with this version");
   }
 }

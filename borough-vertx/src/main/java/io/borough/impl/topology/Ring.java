@@ -224,6 +224,21 @@ public final class Ring implements WireMessage {
         split, hasTaskSettings);
   }
 
+  /**
+   * Returns this table with {@link FeatureLevel#OLDEST} in place of a lower level, also in the nodes' rows. The epoch
+   * stays, because every node lifts alike, and the next change stores the result. Raising the level by a change would
+   * wait for ever for a dead node.
+   */
+  public Ring lifted() {
+    if (featureLevel >= FeatureLevel.OLDEST) {
+      return this;
+    }
+    List<RingNode> rows =
+        nodes.stream().map(node -> node.withFeatureLevel(Math.max(node.featureLevel(), FeatureLevel.OLDEST))).toList();
+    return new Ring(clusterName, clusterId, epoch, redundancy, FeatureLevel.OLDEST, rows, shards, tombstones, backups,
+        moments, split, hasTaskSettings);
+  }
+
   /** Returns the next table, with this state of backups. Throws {@code UNSUPPORTED} below their feature level. */
   public Ring withBackups(RingBackups next) {
     Feature.BACKUPS.require(featureLevel);
@@ -415,11 +430,16 @@ public final class Ring implements WireMessage {
   }
 
   /**
-   * Reads a stored table, to the end of its bytes.
+   * Reads a stored table, to the end of its bytes, and returns it {@linkplain #lifted lifted}.
    *
    * @throws io.borough.error.RejectedException {@code FORMAT_TOO_NEW} when this version cannot read its feature level
    */
   public static Ring readStored(WireReader wire) {
+    return readAsStored(wire).lifted();
+  }
+
+  /** Reads like {@link #readStored}, but keeps the feature level that the table was stored with. */
+  public static Ring readAsStored(WireReader wire) {
     Ring ring = read(wire, FeatureLevel.NEWEST);
     wire.end();
     return ring;

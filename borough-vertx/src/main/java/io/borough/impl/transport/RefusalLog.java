@@ -3,6 +3,7 @@ package io.borough.impl.transport;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -70,6 +71,16 @@ public final class RefusalLog {
     if (otherVersions.allowsDistinct(name)) {
       LOG.warn("Node " + name + " runs another version of Borough: its " + what + "s have format " + version
           + ", those of this node " + own + "; nothing of it is read, and nothing is sent to it");
+    }
+  }
+
+  /** Counts a node or client whose release is below {@link FeatureLevel#OLDEST}. */
+  public void tooOld(String sender, int level) {
+    count.incrementAndGet();
+    String name = shown(sender);
+    if (otherVersions.allowsDistinct(name)) {
+      LOG.warn("The release of " + name + " is too old: it announces feature level " + level + ", and this version"
+          + " needs " + FeatureLevel.OLDEST + ". Its calls are refused until it is upgraded");
     }
   }
 

@@ -12,6 +12,7 @@ import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -58,7 +59,8 @@ public final class AloneNode implements AutoCloseable {
     client = new ClientRuntime(options, ticker, NodeClock.SYSTEM);
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId, "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
-    client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
+    client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true,
+        self.withFeatureLevel(FeatureLevel.NEWEST), "c1", List.of(), false));
     Awaitility.await().pollInterval(Duration.ofMillis(1))
         .until(() -> client.membership().byNodeId(nodeId) != null); // or requests are sent again
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));

@@ -8,8 +8,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.RingMessages.GetNewerRing;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.FrameLoss;
@@ -54,7 +56,8 @@ class MembershipTest {
 
     NodeAnnouncement hello(String nodeId, int raftPort) {
       return new NodeAnnouncement(messenger.busId(), true,
-          new RingNode(nodeId(nodeId), "i", "127.0.0.1", 1, 2, raftPort, -1, "", 1, NodeState.UP), "", List.of(), true);
+          new RingNode(nodeId(nodeId), "i", "127.0.0.1", 1, 2, raftPort, -1, "", 1, NodeState.UP,
+              FeatureLevel.NEWEST), "", List.of(), true);
     }
   }
 
@@ -136,21 +139,24 @@ class MembershipTest {
     assertThat(a.directory.byNodeId(nodeId("n1"))).isEqualTo(a.directory.self());
   }
 
-  @Test
-  void aClientThatAnnouncesNoLevelIsOlderUntilItStopsAndADataNodeNever() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNodeOrClientOfAnOldReleaseIsNoMemberAndItsCallsAreRefusedByName(boolean data) {
     Node a = node(vertxA);
     Node old = node(vertxB);
-    Node current = node(vertxB);
     a.directory.setSelf(a.hello("n1"));
-    old.directory.setSelf(
-        new NodeAnnouncement(old.messenger.busId(), false, old.hello("n2").node(), "", List.of(), true));
-    current.directory.setSelf(new NodeAnnouncement(current.messenger.busId(), false,
-        current.hello("n3").node().withFeatureLevel(11), "", List.of(), true));
-    await().until(() -> a.directory.all().size() == 3);
-    assertThat(a.directory.olderClients(11)).extracting(NodeAnnouncement::busId).containsExactly(old.messenger.busId());
+    old.directory.setSelf(new NodeAnnouncement(old.messenger.busId(), data,
+        old.hello("n2").node().withFeatureLevel(13), "c1", List.of(), true));
+    await().until(() -> knows(old, "n1", a) && a.messenger.refusals().count() > 0);
+    await().until(() -> await(a.directory.absent()).isEmpty());
+
+    assertThatThrownBy(() -> await(old.messenger.request(a.messenger.busId(), new GetNewerRing(0), 5_000)))
+        .hasMessageContainingAll("the cluster has feature level 14", "n2", "reads levels up to 13");
+    assertThat(a.directory.all()).containsExactly(a.directory.self());
+    assertThat(a.directory.tooOld()).hasSize(data ? 1 : 0);
     nodes.remove(old);
     close(old);
-    await().until(() -> a.directory.olderClients(11).isEmpty());
+    await().until(() -> a.directory.tooOld().isEmpty());
   }
 
   /** By one of two ways an old hello may come late: a cluster's founder seemed to belong to none. */

@@ -97,7 +97,8 @@ class EarlierBuildTest {
   /** A former node must be able to read the ring until it is replaced, and to coordinate it. */
   @Test
   void aRingOfTheLowestLevelHasTheFormerBytes() {
-    assertThat(Ring.readStored(reader(RING))).isEqualTo(ring(OLD));
+    assertThat(Ring.readAsStored(reader(RING))).isEqualTo(ring(OLD));
+    assertThat(Ring.readStored(reader(RING))).isEqualTo(ring(OLD.withFeatureLevel(FeatureLevel.OLDEST)));
     assertThat(hex(ring(OLD))).isEqualTo(RING);
     assertThat(hex(ring(OLD).withNode(NEW))).as("whatever its nodes read").isEqualTo(hex(ring(OLD).withNode(OLD)));
   }
@@ -108,7 +109,7 @@ class EarlierBuildTest {
     String levels = "00000001" + "00000001";
     assertThat(hex(ring(NEW))).isEqualTo(RING + levels);
     assertThat(MessageType.RING_CHANGED.read(reader(sized(RING + levels)))).isEqualTo(new RingChanged(ring(NEW)));
-    assertThat(Ring.readStored(reader(RING + levels))).isEqualTo(ring(NEW)).isNotEqualTo(ring(OLD));
+    assertThat(Ring.readAsStored(reader(RING + levels))).isEqualTo(ring(NEW)).isNotEqualTo(ring(OLD));
     assertThatThrownBy(() -> Ring.readStored(reader(RING + levels + "00"))).isInstanceOf(WireFormatException.class);
   }
 
@@ -149,7 +150,7 @@ class EarlierBuildTest {
     assertThat(hex(flagged)).isEqualTo(hex(unflagged) + "01");
     assertThat(hex(flagged.forClient(11))).isEqualTo(hex(unflagged.forClient(11)));
     for (Ring each : List.of(flagged, ring(OLD.withFeatureLevel(12)).withTaskSettings().withRedundancy(1))) {
-      assertThat(Ring.readStored(reader(hex(each)))).isEqualTo(each).returns(true, Ring::hasTaskSettings);
+      assertThat(Ring.readStored(reader(hex(each)))).isEqualTo(each.lifted()).returns(true, Ring::hasTaskSettings);
     }
   }
 

@@ -11,6 +11,7 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.Service;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.RingNode;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
@@ -27,12 +28,12 @@ class RingFollowerTest {
   @Test
   void aNameInBaseIsLookedUpAgain() {
     try (AloneNode member = new AloneNode(new BoroughOptions())) {
-      member.serve(Service.RING, inbound -> inbound.reply(new RingReply(member.client.routes().ring())));
+      member.serve(Service.RING, inbound -> inbound.reply(new RingReply(member.client.routes().ring().lifted())));
       ClientRuntime silent = new ClientRuntime(new BoroughOptions(), Ticker.SYSTEM, NodeClock.SYSTEM);
       ClientRuntime client = new ClientRuntime(new BoroughOptions(), Ticker.SYSTEM, NodeClock.SYSTEM);
       await(silent.open(member.vertx, ""));
       await(client.open(member.vertx, ""));
-      RingNode self = new RingNode(nodeId("c"), "", "127.0.0.1", 0, 0, 0, -1, "", 1, NodeState.UP);
+      RingNode self = new RingNode(nodeId("c"), "", "127.0.0.1", 0, 0, 0, -1, "", 1, NodeState.UP, FeatureLevel.NEWEST);
       AtomicInteger lookUps = new AtomicInteger();
       RingFollower follower = new RingFollower(client.messenger(), client.membership(), client.routes(),
           new NodeAnnouncement(client.messenger().busId(), false, self, "", List.of("later:1"), true),

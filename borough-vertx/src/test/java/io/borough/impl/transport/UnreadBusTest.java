@@ -22,6 +22,7 @@ import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StreamMessages.StreamData;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.bus.BusCarrier;
@@ -147,7 +148,8 @@ class UnreadBusTest {
   }
 
   private static NodeAnnouncement announcement(BusId id, boolean data, String clusterId) {
-    RingNode place = new RingNode(nodeId("n" + NAMES.incrementAndGet()), "i", "h", 1, 2, 3, -1, "", 1, NodeState.UP);
+    RingNode place = new RingNode(nodeId("n" + NAMES.incrementAndGet()), "i", "h", 1, 2, 3, -1, "", 1, NodeState.UP,
+        FeatureLevel.NEWEST);
     return new NodeAnnouncement(id, data, place, clusterId, List.of(), true);
   }
 

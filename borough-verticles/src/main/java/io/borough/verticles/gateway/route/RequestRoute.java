@@ -12,7 +12,6 @@ import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.impl.intercept.TraceHeaders;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.topology.Feature;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.gateway.connection.HttpExchange;
 import io.borough.verticles.gateway.flow.BodyReader;
@@ -203,11 +202,7 @@ public final class RequestRoute {
   /** Returns the client's principal; null while the cluster is upgraded, when its requests must still be served. */
   static Future<Principal> principalOf(GatewayNode node, HttpExchange exchange) {
     Principal client = exchange.client().principal();
-    int level = node.featureLevel();
-    if (client != null && level == FeatureLevel.BASE) { // the node may have no ring yet
-      return node.ring().map(ring -> Feature.PRINCIPALS.isAvailable(ring.featureLevel()) ? client : null);
-    }
-    return Future.succeededFuture(Feature.PRINCIPALS.isAvailable(level) ? client : null);
+    return Future.succeededFuture(Feature.PRINCIPALS.isAvailable(node.featureLevel()) ? client : null);
   }
 
   private String requestId(HttpServerRequest request) {

@@ -3,8 +3,6 @@ package io.borough.verticles.offline;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import io.borough.impl.topology.Arc;
-import io.borough.impl.topology.Feature;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
@@ -69,11 +67,6 @@ final class LaterErasures {
       moment.splits().forEach(split -> shards.put(split.point(), split.child()));
       shards.forEach((start, shard) -> restoredRevisions.put(start, moment.cut(shard).revision()));
     }
-  }
-
-  /** Returns the least feature level of the new cluster. The former one had it when it erased. */
-  int level() {
-    return erasures.isEmpty() ? FeatureLevel.BASE : Feature.ERASURES.level();
   }
 
   /** Returns the space that rewriting the largest shard takes. */

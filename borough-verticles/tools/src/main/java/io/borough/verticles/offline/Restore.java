@@ -103,7 +103,7 @@ public final class Restore {
       shards = last.cuts().size();
     }
     LaterErasures erasures = new LaterErasures(target, route);
-    level = Math.max(level, erasures.level());
+    level = Math.max(level, FeatureLevel.OLDEST);
     try (RestoredFolder folder = RestoredFolder.open(data, clusterName, environment.strongRandom())) {
       try {
         requireSpace(folder.shards(), backup.info().bytes() + erasures.spareBytes() + SPARE_BYTES);

@@ -237,6 +237,42 @@ class RollingUpgradeTest {
     }
   }
 
+  /** A cluster below level 14 needs one stop of all nodes, and then has no way back. */
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void thisBuildAndRelease131RefuseEachOther() throws IOException, URISyntaxException {
+    String old = PreviousBuild.RELEASE_13_1.classPath();
+    try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
+      List<ForkedNode> nodes = start(cluster, node -> node.running(old));
+      ForkedNode first = nodes.getFirst();
+      ForkedNode missed = nodes.getLast();
+      String missedId = missed.nodeId();
+      putOnEveryReplica(first, "1");
+      assertThat(missed.stop()).isZero();
+      assertThat(missed.running(null).launch().await()).as("a start beside old nodes").isEqualTo(1);
+      assertThat(missed.errors()).contains("has feature level 13", "stop all nodes");
+      putOnEveryReplica(missed.running(old).launch().awaitReady(), "2");
+
+      ForkedNode.killAll(nodes);
+      nodes.subList(0, 2).forEach(node -> node.running(null).launch());
+      nodes.subList(0, 2).forEach(ForkedNode::awaitReady);
+      assertThat(missed.launch().await()).as("a start of an old node").isEqualTo(1);
+      assertThat(missed.errors()).contains("FORMAT_TOO_NEW", "node " + missedId, "reads levels up to 13");
+      assertThat(outputOf(PreviousBuild.RELEASE_13_1, ReleasedOperator.class, first.address()))
+          .doesNotContain("child 4");
+      assertThat(first.errors()).containsPattern("The release of client-.* is too old: it announces feature level 13");
+
+      missed.running(null).launch().awaitReady();
+      assertThat(nodes).map(node -> node.api().get("p", "k").body()).containsOnly("2");
+      nodes.forEach(ForkedNode::stop);
+      for (PreviousBuild build : List.of(PreviousBuild.RELEASE_13_1, PreviousBuild.RELEASE)) {
+        ForkedNode node = build == PreviousBuild.RELEASE ? first : missed;
+        assertThat(node.running(build.classPath()).launch().await()).as("a return to %s", build).isEqualTo(1);
+        assertThat(node.errors()).contains("has format 3, written by a newer version");
+      }
+    }
+  }
+
   private static String withTestClasses(PreviousBuild build) throws URISyntaxException {
     Path actors = Path.of(CountingActor.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     return build.classPath() + File.pathSeparator + actors;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Entry;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
@@ -18,11 +19,14 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.net.FreePorts;
 import io.borough.verticles.raft.LogWorkers;
 import io.borough.verticles.raft.offline.StoppedGroup;
+import io.borough.verticles.ring.RingFiles;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,6 +96,32 @@ class ReleasedClusterTest {
     assertReplicasAgree();
   }
 
+  /** The system shard has the ring too. */
+  @ParameterizedTest
+  @MethodSource("releases")
+  void twoServeThatHaveLostTheirCopiesOfTheRing(Release release) throws IOException {
+    unpack(release);
+    List<String> nodes = NODES.subList(0, 2);
+    for (String node : nodes) {
+      Files.delete(folder.resolve(node).resolve("ring.bin"));
+    }
+
+    start(nodes);
+
+    assertWholeAndWritable(release);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aNodeThatHasCrashedRightAfterMarkingItsFolderStartsAgain(Release release) throws IOException {
+    unpack(release);
+    RingFiles.markLifted(folder.resolve("ahead"), ThreeNodes.CLUSTER_NAME);
+
+    start(List.of("behind", "ahead"));
+
+    assertWholeAndWritable(release);
+  }
+
   private void unpack(Release release) throws IOException {
     for (String node : NODES) {
       Zips.unpack(release.file(ThreeNodes.FOLDER).resolve(node + ".zip"), folder.resolve(node));
@@ -112,7 +142,7 @@ class ReleasedClusterTest {
     return sum;
   }
 
-  private void start(List<String> nodes) {
+  private void start(List<String> nodes) throws IOException {
     List<String> base = ports.values().stream().map(port -> "127.0.0.1:" + port).toList();
     List<Borough> added = nodes.stream().map(node -> {
       BoroughOptions options = ThreeNodes.options(folder.resolve(node).toString(), ports.get(node), base);
@@ -120,16 +150,21 @@ class ReleasedClusterTest {
     }).toList();
     running.addAll(added);
     await(Future.join(added.stream().map(Borough::start).toList()));
+    for (String node : nodes) {
+      assertThat(new JsonObject(Files.readString(folder.resolve(node).resolve("node.json"))).getInteger("format"))
+          .as("the format of %s, which earlier releases refuse", node).isEqualTo(3);
+    }
   }
 
   private void assertWholeAndWritable(Release release) throws IOException {
     Facts recorded = Facts.read(release.file(ThreeNodes.FOLDER).resolve("data.txt"));
     running.forEach(node -> recorded.assertAmong(ThreeNodes.read(node)));
+    assertThat(await(running.getFirst().ring()).featureLevel()).isGreaterThanOrEqualTo(FeatureLevel.OLDEST);
     for (String name : PARTITIONS) {
       Entry last = await(running.getFirst().partition(name).getEntry(bytes("3/4")));
       assertThat(await(running.getLast().partition(name).compareAndPut(last.key(), KEY, last.revision())))
           .isGreaterThan(last.revision());
-      await(running.getFirst().partition(name).put(KEY, KEY));
+      await(running.getFirst().partition(name).put(KEY, KEY, Duration.ofDays(1))); // which level 0 does not have
     }
   }
 

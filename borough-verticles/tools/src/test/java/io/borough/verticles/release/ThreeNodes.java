@@ -22,6 +22,8 @@ final class ThreeNodes {
   /** The record's folder within that of its release. */
   static final String FOLDER = "three-nodes";
 
+  static final String CLUSTER_NAME = "three-nodes";
+
   /**
    * The names of the data folders, by the length of their logs. The first lacks acknowledged writes, the second has
    * all of them, and the third also has writes that no other node has received.
@@ -37,7 +39,7 @@ final class ThreeNodes {
   private ThreeNodes() {}
 
   static BoroughOptions options(String dataDir, int port, List<String> base) {
-    return new BoroughOptions().setClusterName("three-nodes").setHost("127.0.0.1").setDataDir(dataDir).setShards(2)
+    return new BoroughOptions().setClusterName(CLUSTER_NAME).setHost("127.0.0.1").setDataDir(dataDir).setShards(2)
         .setPort(port).setBase(base).setRequestTimeoutMs(30_000);
   }
 

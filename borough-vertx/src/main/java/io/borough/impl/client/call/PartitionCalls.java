@@ -169,13 +169,14 @@ public final class PartitionCalls {
 
   /** See {@link ClusterIds#foundingLevelOf}. */
   public int foundingLevel() {
-    return featureLevel() < FeatureLevel.LEVEL_13 ? FeatureLevel.BASE
-        : ClusterIds.foundingLevelOf(node.parts().routes().ring().clusterId());
+    Ring ring = node.parts().routes().ring();
+    return ring == null ? FeatureLevel.BASE : ClusterIds.foundingLevelOf(ring.clusterId());
   }
 
-  /** Returns the cluster's id if its work has {@linkplain Cause causes}, and null below feature level 12. */
+  /** Returns the cluster's id if its work has {@linkplain Cause causes}; null without a ring, or below level 12. */
   public String clusterWithCauses() {
-    return featureLevel() < FeatureLevel.LEVEL_12 ? null : node.parts().routes().ring().clusterId();
+    Ring ring = node.parts().routes().ring();
+    return ring == null || ring.featureLevel() < FeatureLevel.LEVEL_12 ? null : ring.clusterId();
   }
 
   /** Returns the number of the partition's shard in the ring that this node knows, or -1 without a ring. */

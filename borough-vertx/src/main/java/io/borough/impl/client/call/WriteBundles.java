@@ -57,12 +57,13 @@ final class WriteBundles {
   /** Sends a write that has no conditions, now or at the end of the tick. Completes with its revision. */
   Future<Long> send(WriteBundle.Write write) {
     Context context = Vertx.currentContext();
-    if (router.routes().featureLevel() < FeatureLevel.LEVEL_14 || !isEventLoop(context)
+    Ring known = router.routes().ring();
+    if (known == null || known.featureLevel() < FeatureLevel.LEVEL_14 || !isEventLoop(context)
         || write.command().length > MAX_COMMAND_BYTES) {
       return write.send();
     }
     Tick tick = ticks.get(Contexts.eventLoop(context));
-    Ring ring = tick == null ? router.routes().ring() : tick.ring;
+    Ring ring = tick == null ? known : tick.ring;
     ShardId shard = ring.shardAt(PartitionHash.of(write.partition())).shard();
     WriteBundle bundle = tick == null ? null : tick.bundles.get(shard);
     if (bundle == null ? !sessions.hasOpenWrites(shard) : bundle.timeoutMs() != write.timeoutMs()) {

@@ -88,10 +88,13 @@ public final class RoutingTable {
     return ring.get();
   }
 
-  /** Returns the feature level of the newest known ring, as far as this version reads it. See {@link FeatureLevel}. */
+  /**
+   * Returns the feature level of the newest known ring, as far as this version reads it. Without a ring it is {@link
+   * FeatureLevel#OLDEST}, which every running cluster has.
+   */
   public int featureLevel() {
     Ring known = ring.get();
-    return known == null ? FeatureLevel.BASE : Math.min(known.featureLevel(), FeatureLevel.NEWEST);
+    return known == null ? FeatureLevel.OLDEST : Math.min(known.featureLevel(), FeatureLevel.NEWEST);
   }
 
   /** Returns whether the cluster was restored, and its timers, messages and tasks wait until it is resumed. */

@@ -1,5 +1,6 @@
 package io.borough.impl.transport.peer;
 
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.ContextListeners;
 import io.borough.impl.async.Contexts;
@@ -58,6 +59,7 @@ final class ConnectionTable {
   private final List<PeerConnection> abandoned = new ArrayList<>(); // dropped since the last sweep, frames unwritten
   private volatile Set<String> nodes = Set.of();
   private volatile Predicate<BusId> isMember = peer -> false;
+  private volatile Function<BusId, BoroughException> releaseRefusal = peer -> null;
   private long pollNanos;
 
   ConnectionTable(Context context, Carrier carrier, ClientBacklog backlog, PendingCalls pending,
@@ -146,6 +148,16 @@ final class ConnectionTable {
   /** Sets the check whether a bus id is of a node of this cluster. Thread: any. */
   void memberCheck(Predicate<BusId> check) {
     isMember = check;
+  }
+
+  /** Sets what {@link #refusalOfRelease} asks. Thread: any. */
+  void releaseCheck(Function<BusId, BoroughException> check) {
+    releaseRefusal = check;
+  }
+
+  /** Returns why nothing but its announcements is accepted from a peer, or null. */
+  BoroughException refusalOfRelease(BusId peer) {
+    return releaseRefusal.apply(peer);
   }
 
   /**

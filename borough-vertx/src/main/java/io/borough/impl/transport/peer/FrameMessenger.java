@@ -35,6 +35,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -145,6 +146,15 @@ public final class FrameMessenger implements Messenger {
   /** Sets the check whether a bus id is of a node of this cluster; it is called on the messenger's event loop. */
   public void memberCheck(Predicate<BusId> known) {
     connections.memberCheck(known);
+  }
+
+  /**
+   * Sets the check of a peer's release, which is called on the messenger's event loop.
+   *
+   * @param refusal returns why nothing but its announcements is accepted from a peer, or null
+   */
+  public void releaseCheck(Function<BusId, BoroughException> refusal) {
+    connections.releaseCheck(refusal);
   }
 
   @Override

@@ -143,6 +143,7 @@ final class FrameReceiver {
     private final PeerIdentity identity; // null when only the frame says who has sent it
     private final List<Inbound<?>> arrived = new ArrayList<>();
     private final boolean isBehind;
+    private final BoroughException tooOld; // null unless the sender's release is refused
     private boolean pinged;
 
     Contents(PeerLane lane, UUID from, PeerIdentity identity) {
@@ -151,6 +152,7 @@ final class FrameReceiver {
       this.from = from;
       this.identity = identity;
       isBehind = sender.isBehind(lane);
+      tooOld = table.refusalOfRelease(link.busId());
     }
 
     private boolean isForged(WireMessage message) {
@@ -160,7 +162,8 @@ final class FrameReceiver {
 
     @Override
     public BoroughException refusal(MessageType type) {
-      return cluster.refusal(type, from, identity == null || identity.isNode());
+      return tooOld != null && type != MessageType.NODE_ANNOUNCEMENT ? tooOld
+          : cluster.refusal(type, from, identity == null || identity.isNode());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.borough.impl.transport.peer;
 
 import static io.borough.impl.invariant.Invariants.onThreadOf;
 
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.EventLoopMailbox;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -130,6 +132,10 @@ final class PeerConnections {
 
   void memberCheck(Predicate<BusId> known) {
     table.memberCheck(known);
+  }
+
+  void releaseCheck(Function<BusId, BoroughException> refusal) {
+    table.releaseCheck(refusal);
   }
 
   Future<Void> open() {

@@ -19,6 +19,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PropertyReply;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.ClusterIdentity;
@@ -65,7 +66,8 @@ class ClustersOfOneNameTest {
   /** One node, which notes what reaches its parts. */
   private record Node(FrameMessenger messenger, Membership directory, List<WireMessage> read) {
     NodeAnnouncement hello(String nodeId, String clusterId) {
-      RingNode node = new RingNode(nodeId(nodeId), "i", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
+      RingNode node = new RingNode(nodeId(nodeId), "i", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP,
+          FeatureLevel.NEWEST);
       return new NodeAnnouncement(messenger.busId(), true, node, clusterId, List.of(), true);
     }
 
