@@ -9,7 +9,6 @@ import io.borough.impl.message.RaftRole;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -61,8 +60,7 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
   boolean hasOlderActors(NodeId other) {
     NodeAnnouncement own = liveNodes.apply(nodeId);
     NodeAnnouncement peer = liveNodes.apply(other);
-    return own != null && peer != null && Feature.VERSIONS.isAvailable(routes.featureLevel())
-        && peer.isOlderThan(own.versionsByPattern());
+    return own != null && peer != null && peer.isOlderThan(own.versionsByPattern());
   }
 
   /** Asks a node for the state of its replica of a shard. */

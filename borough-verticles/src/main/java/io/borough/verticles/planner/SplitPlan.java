@@ -3,7 +3,6 @@ package io.borough.verticles.planner;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.topology.Activity;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Job;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -42,7 +41,7 @@ public final class SplitPlan {
   public enum Wait {
     /** The split is open, and waits for nothing but its end. */
     END,
-    MAX_SHARDS, FEATURE_LEVEL, OLDER_CLIENT, TIME, PAUSE, NODE, MOVE, BACKUP,
+    MAX_SHARDS, TIME, PAUSE, NODE, MOVE, BACKUP,
     /** The split may begin. */
     NOTHING
   }
@@ -101,15 +100,14 @@ public final class SplitPlan {
    * Returns the split that is open or wanted, or nothing.
    *
    * @param live ids of the nodes that are reachable now
-   * @param olderClients the live clients that cannot follow a split
    */
-  public Optional<Step> next(Ring ring, Set<NodeId> live, List<RingNode> olderClients, long nowNanos) {
+  public Optional<Step> next(Ring ring, Set<NodeId> live, long nowNanos) {
     RingSplit split = ring.split();
     if (split.isOpen()) {
       return Optional.of(new Step(split.parent(), Wait.END,
           "Shard " + split.parent() + " is being split, and its upper half becomes shard " + split.child() + "."));
     }
-    return isWanted(ring) ? Optional.of(wanted(ring, live, olderClients, nowNanos)) : Optional.empty();
+    return isWanted(ring) ? Optional.of(wanted(ring, live, nowNanos)) : Optional.empty();
   }
 
   /** Returns whether the last split was abandoned, and either that was lately or another one is to follow. */
@@ -118,7 +116,7 @@ public final class SplitPlan {
         || msSinceAbandoned(nowNanos) < WARNING_MS);
   }
 
-  private Step wanted(Ring ring, Set<NodeId> live, List<RingNode> olderClients, long nowNanos) {
+  private Step wanted(Ring ring, Set<NodeId> live, long nowNanos) {
     ShardId shard = choose(ring, live, nowNanos);
     String waits = "The split of shard " + shard + " for " + upCount(ring) + " nodes waits ";
     long dueInMs = splitAfterMs - msSince(upSince.get(nodesWithoutSplit(ring)), nowNanos);
@@ -129,12 +127,6 @@ public final class SplitPlan {
     if (shardCount(ring) >= maxShards) {
       return new Step(shard, Wait.MAX_SHARDS, maxShards == 0 ? "Automatic splits are off: placement.maxShards is 0."
           : waits + "for a higher placement.maxShards than " + maxShards + ".");
-    } else if (!Feature.SPLITS.isAvailable(ring.featureLevel())) {
-      return new Step(shard, Wait.FEATURE_LEVEL,
-          waits + "for feature level " + Feature.SPLITS.level() + ": upgrade Borough on all nodes.");
-    } else if (!olderClients.isEmpty()) {
-      return new Step(shard, Wait.OLDER_CLIENT, waits + "until no client runs an older version of Borough, as "
-          + olderClients.get(0).nodeId() + " at " + olderClients.get(0).host() + " does.");
     } else if (dueInMs > 0) {
       return new Step(shard, Wait.TIME,
           waits + seconds(dueInMs) + " more, in case a node is only being replaced (placement.splitAfterMs).");

@@ -1,18 +1,14 @@
 package io.borough.verticles.ring;
 
-import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.StatusMessages.SplitFigures;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
-import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingSplit;
 import io.borough.options.PlacementOptions;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.planner.SplitPlan;
 import io.borough.verticles.planner.SplitPlan.Step;
 import io.borough.verticles.planner.SplitPlan.Wait;
-import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -61,8 +57,7 @@ final class AutomaticSplits {
     if (plan.observe(ring, nowNanos)) {
       ended(ring.split());
     }
-    List<RingNode> older = node.olderClients(Feature.SPLITS.level()).stream().map(NodeAnnouncement::node).toList();
-    step = plan.next(ring, node.live(), older, nowNanos).orElse(null);
+    step = plan.next(ring, node.live(), nowNanos).orElse(null);
     stepEpoch = ring.epoch();
     RingSplit abandoned = plan.warnsOfAbandoned(ring, nowNanos) ? ring.split() : null;
     figures = step == null ? new SplitFigures(null, "", "", abandoned)

@@ -6,7 +6,6 @@ import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -52,26 +51,6 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
   /** Returns the newest ring that this node knows, or null. */
   Ring ring() {
     return routes.ring();
-  }
-
-  /** Returns a ring as a peer must get it. A data node gets the true feature level, which it may have to refuse. */
-  static Ring ringFor(NodeAnnouncement peer, Ring ring) {
-    return peer.data() ? ring : ring.forClient(peer.node().featureLevel());
-  }
-
-  /** Returns a ring as the sender of a request must get it. */
-  Ring ringFor(BusId sender, Ring ring) {
-    return liveNodes.all().stream().filter(peer -> peer.busId().equals(sender)).findFirst()
-        .map(peer -> ringFor(peer, ring)).orElse(ring);
-  }
-
-  /**
-   * Returns whether a sender without a ring may get this one. A sender whose announcement has not arrived may be a
-   * client that would miss the ring's pause or split until the next epoch. It gets no ring, and asks again.
-   */
-  boolean mayBeFirstRing(BusId sender, Ring ring) {
-    return ring.featureLevel() < FeatureLevel.LEVEL_12 || !ring.backups().resting() && !ring.split().isOpen()
-        || liveNodes.all().stream().anyMatch(peer -> peer.busId().equals(sender));
   }
 
   /** Returns this node's row of the ring, or null. */
@@ -132,11 +111,6 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
     members(clusterId()).forEach(peer -> levels.put(peer.node().nodeId(), peer.node().featureLevel()));
     levels.put(nodeId(), own.featureLevel());
     return levels;
-  }
-
-  /** Returns the live clients that do not read a feature level: see {@link LiveNodes#olderClients}. */
-  List<NodeAnnouncement> olderClients(int level) {
-    return liveNodes.olderClients(level);
   }
 
   /** Returns the ids of the live data nodes of this node's cluster, its own among them. */

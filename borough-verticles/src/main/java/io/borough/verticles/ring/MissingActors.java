@@ -1,8 +1,6 @@
 package io.borough.verticles.ring;
 
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
-import io.borough.impl.topology.Feature;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,16 +21,10 @@ final class MissingActors {
 
   private final Map<NodeId, Long> since = new HashMap<>();
 
-  /**
-   * Returns the nodes that have been without some actors or handlers for too long.
-   *
-   * @param featureLevel the cluster's; no node runs turns while nodes of an earlier build are in it
-   */
-  Set<NodeId> at(Collection<NodeAnnouncement> nodes, int featureLevel, long nowNanos) {
+  /** Returns the nodes that have been without some actors or handlers for too long. */
+  Set<NodeId> at(Collection<NodeAnnouncement> nodes, long nowNanos) {
     Set<String> all = new HashSet<>();
-    if (featureLevel >= FeatureLevel.TURNS) {
-      nodes.forEach(node -> all.addAll(node.turns()));
-    }
+    nodes.forEach(node -> all.addAll(node.turns()));
     Set<String> handlers = new HashSet<>();
     nodes.forEach(node -> handlers.addAll(node.handlers()));
     handlers.removeAll(all); // actors win over other nodes' handlers of the same pattern
@@ -40,9 +32,8 @@ final class MissingActors {
     nodes.forEach(node -> node.versions().forEach(each -> newest.merge(each.pattern(), each.version(), Math::max)));
     Set<NodeId> missing = new HashSet<>();
     for (NodeAnnouncement node : nodes) {
-      boolean refuses = // actors with a version wait for the feature level
-          Feature.VERSIONS.isAvailable(featureLevel) ? node.isOlderThan(newest) : !node.versions().isEmpty();
-      if (refuses || !Set.copyOf(node.turns()).containsAll(all) || !Set.copyOf(node.handlers()).containsAll(handlers)) {
+      if (node.isOlderThan(newest) || !Set.copyOf(node.turns()).containsAll(all)
+          || !Set.copyOf(node.handlers()).containsAll(handlers)) {
         missing.add(node.node().nodeId());
       }
     }

@@ -119,7 +119,7 @@ final class RingReplicator {
     node.liveNodes().all().stream()
         .filter(peer -> peer.clusterId().equals(ring.clusterId()))
         .filter(peer -> !peer.busId().equals(node.busId()))
-        .forEach(peer -> node.messenger().send(peer.busId(), new RingChanged(LocalNode.ringFor(peer, ring))));
+        .forEach(peer -> node.messenger().send(peer.busId(), new RingChanged(ring)));
     context.owner().setTimer(PUSH_MS, timer -> {
       pushing = false;
       if (node.coordinates()) {

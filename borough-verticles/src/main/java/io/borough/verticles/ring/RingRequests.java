@@ -113,8 +113,7 @@ final class RingRequests {
       inbound.fail(noRing());
       return;
     }
-    boolean sends = ring.epoch() > epoch && (epoch != 0 || node.mayBeFirstRing(inbound.from(), ring));
-    inbound.reply(new RingReply(sends ? node.ringFor(inbound.from(), ring) : null));
+    inbound.reply(new RingReply(ring.epoch() > epoch ? ring : null));
     if (epoch > ring.epoch() // not from a client, which could keep this node from asking others
         && node.members(node.clusterId()).stream().anyMatch(member -> member.busId().equals(inbound.from()))) {
       replicator.pull(inbound.from());
@@ -220,7 +219,7 @@ final class RingRequests {
     } else if (node.coordinates()) {
       beforeChange.run();
       coordinator.change(name, next)
-          .onSuccess(ring -> inbound.reply(reply.apply(node.ringFor(inbound.from(), ring))))
+          .onSuccess(ring -> inbound.reply(reply.apply(ring)))
           .onFailure(failure -> inbound.fail(Failures.of(failure)));
     } else {
       passOn(inbound, firstHand);

@@ -291,7 +291,7 @@ public final class RingVerticle extends VerticleBase {
       return;
     }
     PlanInput input = new PlanInput(ring, live, failureDetector.expired(ring, live, now), failedTargets.at(now),
-        missingActors.at(node.announcements(), ring.featureLevel(), now));
+        missingActors.at(node.announcements(), now));
     if (input.isSameAs(settled)) {
       splits.beginIfDue(ring, live);
     } else if (!planning) {

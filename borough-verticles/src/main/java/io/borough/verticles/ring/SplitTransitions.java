@@ -4,7 +4,6 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.message.SplitMessages.EndSplit;
 import io.borough.impl.topology.Activity;
 import io.borough.impl.topology.Arc;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Job;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -29,11 +28,10 @@ final class SplitTransitions {
    * @param groupId of the child; nothing changes when the ring knows it already
    * @param live ids of the nodes that are reachable now
    * @param maxShards the option {@code placement.maxShards}
-   * @throws io.borough.error.BoroughException {@code UNSUPPORTED} below the feature level; {@code NOT_FOUND}; {@code
-   *     INVALID_ARGUMENT} for the system shard and beyond the bound; {@code UNAVAILABLE} when the split must wait
+   * @throws io.borough.error.BoroughException {@code NOT_FOUND}; {@code INVALID_ARGUMENT} for the system shard and
+   *     beyond the bound; {@code UNAVAILABLE} when the split must wait
    */
   static Ring begun(Ring ring, ShardId shard, UUID groupId, Set<NodeId> live, int maxShards) {
-    Feature.SPLITS.require(ring.featureLevel());
     if (ring.split().groupId().equals(groupId)
         || ring.shards().stream().anyMatch(row -> row.groupId().equals(groupId))) {
       return ring;

@@ -15,9 +15,6 @@ import io.borough.ScanOptions;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.WriteBatch;
-import io.borough.impl.membership.Membership;
-import io.borough.impl.node.AbstractNode;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
@@ -213,14 +210,6 @@ class SimulatedSplitCallsTest {
         .containsExactlyElementsOf(loops.stream().map(Future::result).toList());
     scenario.until(() -> scenario.await(client.outboxes("", null, 9)).isEmpty());
     assertThat(stored(receiver)).isEqualTo(loops.get(2).result() + loops.get(3).result());
-  }
-
-  /** Automatic splits would wait for it. */
-  @Test
-  void aClientOfThisVersionIsNoOlderOne() {
-    Membership known = ((AbstractNode) cluster.node(0).borough()).membership();
-    assertThat(known.olderClients(FeatureLevel.NEWEST + 1)).hasSize(1);
-    assertThat(known.olderClients(FeatureLevel.NEWEST)).isEmpty();
   }
 
   /** Each of so many calls waits for seconds, unless the first that succeeds wakes it. */

@@ -481,7 +481,7 @@ class PlannerTest {
     while (true) {
       ring = converge(new Planner(ring.redundancy(), 1, 4, false), ring, random);
       splits.observe(ring, 0);
-      Optional<SplitPlan.Step> next = splits.next(ring, ids(ring), List.of(), 0);
+      Optional<SplitPlan.Step> next = splits.next(ring, ids(ring), 0);
       if (next.isEmpty()) {
         return ring;
       }

@@ -31,7 +31,6 @@ class SplitPlanTest {
   private final Set<NodeId> live = new HashSet<>();
   private SplitPlan plan = new SplitPlan(64, 1_000L * WAIT_SECONDS);
   private Ring ring;
-  private List<RingNode> olderClients = List.of();
   private long nowNanos = -5_000_000_000L; // a ticker has no origin
 
   private RingNode node(int id) {
@@ -70,11 +69,11 @@ class SplitPlanTest {
   /** Lets time pass, and returns what the split waits for then; null when none is wanted. */
   private Wait after(long seconds) {
     nowNanos += TimeUnit.SECONDS.toNanos(seconds);
-    return plan.next(ring, live, olderClients, nowNanos).map(Step::waitsFor).orElse(null);
+    return plan.next(ring, live, nowNanos).map(Step::waitsFor).orElse(null);
   }
 
   private Step step() {
-    return plan.next(ring, live, olderClients, nowNanos).orElseThrow();
+    return plan.next(ring, live, nowNanos).orElseThrow();
   }
 
   /** Splits while that waits for nothing, and returns the shards in their order. */
@@ -153,22 +152,9 @@ class SplitPlanTest {
     live.remove(nodeId("n2"));
     assertThat(after(0)).isEqualTo(Wait.NODE);
     assertThat(step().message()).contains("node n2");
-    olderClients = List.of(node(9));
-    assertThat(after(0)).isEqualTo(Wait.OLDER_CLIENT);
-    assertThat(step().message()).contains("n9 at 127.0.0.1");
     change(SplitRings.begun(ring, ShardId.of(2))); // by an operator
     assertThat(step())
         .isEqualTo(new Step(ShardId.of(2), Wait.END, "Shard 2 is being split, and its upper half becomes shard 4."));
-  }
-
-  @Test
-  void aClusterOfAnEarlierReleaseGrowsAsSoonAsItIsUpgraded() {
-    found(3);
-    change(ring.withFeatureLevel(10, ring.nodes()));
-    join(4);
-    assertThat(after(WAIT_SECONDS)).isEqualTo(Wait.FEATURE_LEVEL);
-    change(ring.withFeatureLevel(FeatureLevel.NEWEST, ring.nodes()));
-    assertThat(after(0)).isEqualTo(Wait.NOTHING);
   }
 
   @Test

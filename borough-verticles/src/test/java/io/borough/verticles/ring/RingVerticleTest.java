@@ -25,7 +25,6 @@ import io.borough.impl.message.Service;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
-import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
@@ -520,18 +519,6 @@ class RingVerticleTest {
     JoinRequest foreign = new JoinRequest(second.own, "foreign");
     assertFails(second.messenger.request(first.busId, foreign, 5_000), ErrorCode.WRONG_CLUSTER);
     assertThat(cluster.table().node(second.nodeId())).isNull();
-  }
-
-  @Test
-  void aStrangerGetsNoFirstRingThatRestsButOneWithAnOldRingGetsTheTrueLevel() throws Exception {
-    Member first = cluster.start("a", 100, options());
-    await(first.ring.ready());
-    first.routes.setRing(cluster.table().withBackups(RingBackups.RESTORED));
-    Messenger stranger = cluster.bus.node(busId("stranger"));
-
-    assertThat(await(stranger.<RingReply>request(first.busId, new GetNewerRing(0), 5_000)).ring()).isNull();
-    assertThat(await(stranger.<RingReply>request(first.busId, new GetNewerRing(1), 5_000)).ring().featureLevel())
-        .isEqualTo(FeatureLevel.NEWEST);
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.borough.impl.topology.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 
 /** The live nodes and what each announces about itself. Any thread may call. */
@@ -22,15 +21,6 @@ public interface LiveNodes {
    * nodes of that cluster and nodes of none.
    */
   Collection<NodeAnnouncement> all();
-
-  /**
-   * Returns what the live clients announce that do not read a feature level, ordered by their ids. Clients of level 10
-   * and below all announce the lowest level.
-   */
-  default List<NodeAnnouncement> olderClients(int level) {
-    return all().stream().filter(peer -> !peer.data() && peer.node().featureLevel() < level)
-        .sorted(Comparator.comparing(peer -> peer.node().nodeId())).toList();
-  }
 
   /** Returns what the live node with a node id announces, or null. */
   NodeAnnouncement byNodeId(NodeId nodeId);

@@ -275,19 +275,6 @@ public final class Ring implements WireMessage {
         moments, split, true);
   }
 
-  /**
-   * Returns this table as a client must get it. A client before level 12 ignores the backups, the moments and the split
-   * of a table whose level it does not read, so it is told the highest level that it reads.
-   *
-   * @param announced the level that the client announces, which before level 11 is the lowest one
-   */
-  public Ring forClient(int announced) {
-    int told = Math.max(announced, FeatureLevel.MESSAGES);
-    return told >= FeatureLevel.LEVEL_12 || told >= featureLevel ? this
-        : new Ring(clusterName, clusterId, epoch, redundancy, told, nodes, shards, tombstones, backups, moments, split,
-            false);
-  }
-
   /** Returns a node's row as this table keeps it: without the fields of higher feature levels. */
   public RingNode row(RingNode node) {
     return row(featureLevel, node);

@@ -129,26 +129,11 @@ class EarlierBuildTest {
     assertThat(Ring.readFrom(reader(hex(later) + "00" + "ffff"))).isEqualTo(later); // no flag of task settings
   }
 
-  /** The releases ignore what follows the nodes' lives if the level is above their own. */
   @Test
-  void aReleasedClientIsToldTheLevelThatItReads() {
-    Ring ring = busy(12);
-    String before = RING.replace("0000000000000002" + "00000001" + ROW, "0000000000000004" + "00000001" + ROW);
-    String after = hex(ring).substring(before.length() + 8);
-    assertThat(hex(ring)).startsWith(before + "0000000c" + "0000000c");
-    assertThat(hex(ring.forClient(11))).isEqualTo(before + "0000000b" + after);
-    assertThat(hex(ring.forClient(FeatureLevel.BASE))).startsWith(before + "0000000a" + "0000000c");
-    assertThat(Ring.readFrom(reader(hex(ring.forClient(FeatureLevel.BASE)))).backups().resting()).isTrue();
-    assertThat(busy(13).forClient(12).featureLevel()).isEqualTo(13);
-    assertThat(ring(NEW).forClient(11).featureLevel()).isEqualTo(1);
-  }
-
-  @Test
-  void theFlagOfTaskSettingsEndsARingAndIsNotToldToAReleasedClient() {
+  void theFlagOfTaskSettingsEndsARing() {
     Ring flagged = busy(12).withTaskSettings();
     Ring unflagged = busy(12).withEpoch(flagged.epoch());
     assertThat(hex(flagged)).isEqualTo(hex(unflagged) + "01");
-    assertThat(hex(flagged.forClient(11))).isEqualTo(hex(unflagged.forClient(11)));
     for (Ring each : List.of(flagged, ring(OLD.withFeatureLevel(12)).withTaskSettings().withRedundancy(1))) {
       assertThat(Ring.readStored(reader(hex(each)))).isEqualTo(each.lifted()).returns(true, Ring::hasTaskSettings);
     }

@@ -11,7 +11,6 @@ import io.borough.impl.message.SplitMessages.PrepareSeed;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingShard;
@@ -80,8 +79,7 @@ public final class SplitDriver {
   /** Begins the next step of a shard, if this node leads it. */
   public void poll(Replica replica) {
     Ring ring = routes.ring();
-    if (ring == null || !Feature.SPLITS.isAvailable(ring.featureLevel()) || replica.shard().isSystem()
-        || steps.isRunning(replica) || !replica.mayPropose()) {
+    if (ring == null || replica.shard().isSystem() || steps.isRunning(replica) || !replica.mayPropose()) {
       return;
     }
     RingShard row = ring.shard(replica.shard());
