@@ -29,7 +29,6 @@ import io.borough.impl.http.StreamRoute;
 import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -128,7 +127,7 @@ public final class BoroughWeb {
    */
   public static RequestOptions requestOptions(RoutingContext routing) {
     List<String> ids = routing.request().headers().getAll(REQUEST_ID).stream().distinct()
-        .map(key -> RequestIds.ofKey(key, FeatureLevel.NEWEST)).toList();
+        .map(RequestIds::ofKey).toList();
     if (ids.size() > 1 || ids.contains("")) {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
           REQUEST_ID + (ids.size() > 1 ? ": is given twice, with different values" : ": is empty")));

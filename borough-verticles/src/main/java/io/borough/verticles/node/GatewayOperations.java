@@ -155,11 +155,6 @@ final class GatewayOperations implements GatewayNode {
   }
 
   @Override
-  public int featureLevel() {
-    return network.routes().featureLevel();
-  }
-
-  @Override
   public Future<RingInfo> ring() {
     return cluster.ring();
   }

@@ -366,7 +366,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
           NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application, client.exposed(),
               client.traffic(), client.conflicts(), operations.httpLoad(), splits,
               options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(), client.views(),
-              client.routes()::featureLevel, threads, links::figures);
+              threads, links::figures);
           return options.getHttpPort() < 0
               ? Future.succeededFuture(
                   new Front(data, dispatcher, NO_GATEWAY, new HealthProbes(operations, () -> true), figures, links))

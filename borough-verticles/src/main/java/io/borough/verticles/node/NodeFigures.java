@@ -22,7 +22,6 @@ import io.borough.impl.message.StatusMessages.PartitionLoad;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.security.NodeCertificates;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.OverloadRefusals;
 import io.borough.impl.view.Views;
 import io.borough.verticles.actor.TurnMetrics;
@@ -66,14 +65,13 @@ final class NodeFigures implements Supplier<StatusReply> {
   private final Ticker ticker;
   private final NodeClock clock;
   private final Views views;
-  private final FeatureLevel features;
   private final BusyThreads threads;
   private final Supplier<NetworkFigures> network;
   private final long startNanos;
 
   NodeFigures(NodeGauges gauges, ShardService raft, NodeBootstrap.Application application, ExposedAddresses exposed,
       HandlerTraffic traffic, ConflictCounts conflicts, HttpLoad http, SplitMetrics splits, long minFreeBytes,
-      Ticker ticker, NodeClock clock, Views views, FeatureLevel features, BusyThreads threads,
+      Ticker ticker, NodeClock clock, Views views, BusyThreads threads,
       Supplier<NetworkFigures> network) {
     gauges.registerMetrics((name, description, value) -> metrics.put(name, value));
     this.certificates = gauges.certificates();
@@ -92,7 +90,6 @@ final class NodeFigures implements Supplier<StatusReply> {
     this.ticker = ticker;
     this.clock = clock;
     this.views = views;
-    this.features = features;
     this.threads = threads;
     this.network = network;
     this.startNanos = ticker.nanos();
@@ -101,7 +98,6 @@ final class NodeFigures implements Supplier<StatusReply> {
   @Override
   public StatusReply get() {
     Runtime jvm = Runtime.getRuntime();
-    int level = features.level();
     ShardFeatures work = raft.features();
     Map<Boolean, List<FailedCall>> ofHandlers = turns.lastFailures().all().stream()
         .collect(Collectors.partitioningBy(call -> call.method().kind().equals(CalledMethod.HANDLER)));
@@ -112,8 +108,8 @@ final class NodeFigures implements Supplier<StatusReply> {
         certificates == null ? null
             : new CertificateFigures(1_000 * certificates.expirySeconds(), certificates.lifetimeMs()),
         new LoadFigures(metric("turns.total"), metric("turns.failed.total"), metric("raft.writes.total"),
-            metric("raft.reads.total"), http.requests(), http.errors(), turns.latencies().atLevel(level),
-            http.latencies().atLevel(level), metric("raft.writes.refused.total")),
+            metric("raft.reads.total"), http.requests(), http.errors(), turns.latencies(),
+            http.latencies(), metric("raft.writes.refused.total")),
         raft.ledShards(),
         turns.oldest(OPEN_TURN_MS, Affected.MAX_NAMED),
         new Troubles(turns.triggerFailures().addedTo(work.stuckTimers(), Kind.TIMER),
@@ -125,8 +121,7 @@ final class NodeFigures implements Supplier<StatusReply> {
         views.kept(),
         PartitionLoad.ranked(Stream.concat(turns.busy().loads().stream(), raft.busy().loads().stream()))
             .limit(PartitionLoad.MAX_NAMED).toList(),
-        splits.figures(), new CallFigures(turns.methods().figures().stream().map(each -> each.atLevel(level)).toList(),
-            ofHandlers.get(false)),
+        splits.figures(), new CallFigures(turns.methods().figures(), ofHandlers.get(false)),
         new LagFigures(work.lateWork(), views.lagging().stream().limit(Affected.MAX_NAMED).toList(),
             overloads.lasting(), work.clockAheadMs(), threads.limiting()),
         applicationFigures(), network.get(), traffic.figures(ofHandlers.get(true)));

@@ -16,7 +16,6 @@ import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.message.StatusMessages.UnreachedNode;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.view.Views;
 import io.borough.info.NodeInfo;
@@ -220,10 +219,7 @@ public final class Attention {
   }
 
   private void judgeTroubles(String nodeId, Troubles troubles) {
-    int level = status.ring().featureLevel();
-    String remedy = Feature.VERSIONS.isAvailable(level)
-        ? ". Finish the roll, or go back with a higher version; that node's log names the versions."
-        : ". Versions do not work at feature level " + level + ": finish the upgrade of Borough on all nodes.";
+    String remedy = ". Finish the roll, or go back with a higher version; that node's log names the versions.";
     ofPartitions(Kind.VERSION, nodeId, troubles.refusedVersions(), "partition waits for another version",
         "partitions wait for another version", remedy);
     ofPartitions(Kind.MIGRATION, nodeId, troubles.failedMigrations(), "partition is not migrated",
@@ -395,8 +391,7 @@ public final class Attention {
     } else if (log.ageMs() < 0) {
       ofNode(Kind.BACKUP, false, null, isBackingUp
           ? "The log has no base: the newest writes cannot be restored until the running backup is complete."
-          : "The log is not backed up yet. That needs a complete backup, feature level 11, and backup.logEveryMs on "
-              + "every node.");
+          : "The log is not backed up yet. That needs a complete backup, and backup.logEveryMs on every node.");
     } else if (log.ageMs() > 2 * log.everyMs() + LOG_UPLOAD_MS) {
       ofNode(Kind.BACKUP, false, null, "The last backup of the log began " + duration(log.ageMs()) + " ago. The "
           + "target or backup.bytesPerSecond may be too slow for the writes.");

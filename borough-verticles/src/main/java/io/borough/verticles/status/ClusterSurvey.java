@@ -8,18 +8,14 @@ import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
-import io.borough.impl.message.RingMessages.GetNewerRing;
 import io.borough.impl.message.StatusMessages.NetworkFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.StatusRequest;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.Feature;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.Messenger;
-import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.info.ViewInfo;
@@ -34,6 +30,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -140,7 +137,7 @@ public final class ClusterSurvey {
       // A composite future has no context, so its own timeout would fire on a thread of Netty.
       Promise<List<NodeReport>> answered = Contexts.promise(Vertx.currentContext());
       Future.join(asked).map(all -> all.<NodeReport>list()).onComplete(answered);
-      if (settingsRead.isComplete() && Feature.TASK_SETTINGS.isAvailable(routes.featureLevel())) {
+      if (settingsRead.isComplete()) {
         settingsRead = settingsReader.get().andThen(read -> settings = read.succeeded() ? read.result() : settings);
       }
       last = answered.future().compose(unkeptViews::search).compose(searched -> settingsRead)
@@ -178,8 +175,7 @@ public final class ClusterSurvey {
       }
     });
     List<Future<StatusReply>> fetched = members().filter(other -> !other.equals(self) && isReachable(other))
-        .map(membership::byNodeId).filter(live -> live != null && live.node().featureLevel() >= FeatureLevel.MESSAGES)
-        .limit(WITNESSES)
+        .map(membership::byNodeId).filter(Objects::nonNull).limit(WITNESSES)
         .map(live -> messenger.<StatusReply>request(live.busId(), new StatusRequest(nodeId, null), WAIT_MS)
             .andThen(reply -> {
               NetworkFigures network = reply.succeeded() ? reply.result().network() : null;
@@ -202,15 +198,13 @@ public final class ClusterSurvey {
     if (open != null) {
       return open;
     }
-    boolean hasFigures = live.node().featureLevel() >= FeatureLevel.MESSAGES;
-    WireMessage question = hasFigures ? new StatusRequest() : new GetNewerRing(routes.ring().epoch());
-    Future<NodeReport> report = messenger.<WireMessage>request(busId, question, SILENT_MS)
+    Future<NodeReport> report = messenger.<StatusReply>request(busId, new StatusRequest(), SILENT_MS)
         .transform(reply -> Future.succeededFuture(reportOf(nodeId, busId, reply)));
     questions.put(busId, report);
     return report.onComplete(ended -> questions.remove(busId));
   }
 
-  private NodeReport reportOf(NodeId nodeId, BusId busId, AsyncResult<WireMessage> reply) {
+  private NodeReport reportOf(NodeId nodeId, BusId busId, AsyncResult<StatusReply> reply) {
     ErrorCode code = reply.failed() ? Failures.of(reply.cause()).code() : null;
     if (NO_ANSWER.contains(code)) {
       silent.put(busId, messenger.ticker().nanos());
@@ -220,8 +214,7 @@ public final class ClusterSurvey {
     if (code != null) {
       return without(nodeId, "The node starts, stops or is overloaded (" + code + ").");
     }
-    return reply.result() instanceof StatusReply figures ? new NodeReport(nodeId.text(), figures, null)
-        : without(nodeId, "The node runs an older version, which reports no figures.");
+    return new NodeReport(nodeId.text(), reply.result(), null);
   }
 
   private static NodeReport without(NodeId nodeId, String reason) {

@@ -11,7 +11,6 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.memory.ByteBudget;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.view.Views;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
@@ -63,7 +62,6 @@ public final class MemoryNode implements GatewayNode {
   volatile String lastRequestId;
   volatile boolean lastWasRead;
   volatile int writes;
-  volatile int featureLevel = FeatureLevel.NEWEST;
   volatile Principal lastPrincipal;
   volatile boolean ready = true;
   volatile boolean onBus = true;
@@ -77,11 +75,6 @@ public final class MemoryNode implements GatewayNode {
   MemoryNode(ByteBudget budget, Ticker ticker) {
     this.budget = budget;
     this.ticker = ticker;
-  }
-
-  @Override
-  public int featureLevel() {
-    return featureLevel;
   }
 
   @Override

@@ -73,13 +73,8 @@ class RequestsHttpTest {
     assertThat(gateway.node().lastRequestId).isEmpty();
   }
 
-  /** Such a leader would not find the reply that it has stored, and would run the turn again. */
   @Test
-  void aKeyKeepsItsQuotesWhileALeaderMayKnowNoOtherSpelling() {
-    gateway.node().featureLevel = 8;
-    ask("", "Idempotency-Key: \"order-17\"");
-    assertThat(gateway.node().lastRequestId).isEqualTo("\"order-17\"");
-    gateway.node().featureLevel = 9;
+  void aKeyLosesItsQuotes() {
     ask("", "Idempotency-Key: \"order-17\"");
     assertThat(gateway.node().lastRequestId).isEqualTo("order-17");
   }

@@ -3,7 +3,6 @@ package io.borough.verticles.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Principal;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.BoroughOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.UnitTest;
@@ -62,14 +61,10 @@ class RolesHttpTest {
         "Content-Type: application/json").status();
   }
 
-  /** A request with a principal would fail until the last node is upgraded. */
   @Test
-  void aTokenNamesThePrincipalFromLevel11On() {
-    for (int level : List.of(11, 10, FeatureLevel.NEWEST)) {
-      NODE.featureLevel = level;
-      status("POST", "/partitions/cart%2Fa/requests", cartToken);
-      assertThat(NODE.lastPrincipal).isEqualTo(level == 10 ? null : Principal.of("shop"));
-    }
+  void aTokenNamesThePrincipal() {
+    status("POST", "/partitions/cart%2Fa/requests", cartToken);
+    assertThat(NODE.lastPrincipal).isEqualTo(Principal.of("shop"));
   }
 
   /** A new route of the gateway gets a line here: who may use it. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Invocation.Kind;
 import io.borough.impl.message.StatusMessages.CalledMethod;
 import io.borough.impl.message.StatusMessages.FailedCall;
+import io.borough.impl.message.StatusMessages.Latencies;
 import io.borough.impl.message.StatusMessages.MethodFigures;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
@@ -34,15 +35,15 @@ class MethodMetersTest {
     assertThat(figures()).containsExactly("mail 3 0 0", "pay 1 1 0");
   }
 
-  /** A gateway of level 12 adds histograms up by their indexes, and fails for one that is longer than another. */
   @Test
-  void belowLevel13AHistogramEndsAtTenSecondsAndAddsUpWithALongerOne() {
+  void aHistogramAddsUpWithAShorterOne() {
     meters.ofTasks("unused");
     meters.ofTasks("mail").record(Outcome.OK, ticker.nanos() - 25_000_000_000L, ticker.nanos());
     assertThat(meters.figures()).singleElement().satisfies(mail -> {
-      assertThat(mail.atLevel(12).latency().boundsMs()).endsWith(10_000L);
-      assertThat(MethodFigures.ranked(Stream.of(mail.atLevel(13), mail.atLevel(12)))).singleElement()
-          .satisfies(sum -> assertThat(sum.latency().counts()).hasSize(14).endsWith(2L));
+      MethodFigures shorter = new MethodFigures(mail.method(), 0, 0,
+          new Latencies(mail.latency().boundsMs().subList(0, 1), List.of(0L, 1L)));
+      assertThat(MethodFigures.ranked(Stream.of(mail, shorter))).singleElement()
+          .satisfies(sum -> assertThat(sum.latency().counts()).containsExactly(0L, 2L));
     });
   }
 

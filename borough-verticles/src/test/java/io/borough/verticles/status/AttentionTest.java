@@ -91,11 +91,11 @@ class AttentionTest {
   }
 
   @Test
-  void versionedActorsBelowTheirFeatureLevelAskForTheUpgradeOfBorough() {
+  void partitionsThatWaitForAVersionAskToFinishTheRoll() {
     troubles = new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0, Affected.NONE,
         new Affected(1, List.of("cart/a")), null, null);
 
-    assertThat(concerns()).singleElement().asString().contains("feature level 10", "upgrade of Borough");
+    assertThat(concerns()).singleElement().asString().contains("cart/a", "Finish the roll");
   }
 
   @Test

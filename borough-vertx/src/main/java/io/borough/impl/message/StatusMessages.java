@@ -1,6 +1,5 @@
 package io.borough.impl.message;
 
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
@@ -18,8 +17,7 @@ import java.util.stream.Stream;
 /** What a gateway and the data nodes exchange for the status of the cluster. */
 public sealed interface StatusMessages extends RecordMessage {
   /**
-   * Asks a node whose version reads feature level 10 for figures; answered with {@link StatusReply}. An earlier build
-   * ignores both fields.
+   * Asks a node for figures; answered with {@link StatusReply}.
    *
    * @param about another node whose figures the receiver fetches in place of its own, because the sender cannot; or
    *     null
@@ -273,11 +271,6 @@ public sealed interface StatusMessages extends RecordMessage {
       return latency.counts().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Returns the figures with the histogram of {@link Latencies#atLevel}. */
-    public MethodFigures atLevel(int level) {
-      return new MethodFigures(method, refusals, failures, latency.atLevel(level));
-    }
-
     private MethodFigures plus(MethodFigures other) {
       return new MethodFigures(method, refusals + other.refusals, failures + other.failures,
           latency.plus(other.latency));
@@ -334,13 +327,6 @@ public sealed interface StatusMessages extends RecordMessage {
 
   /** A histogram. Its last count is of the durations beyond the last bound. */
   record Latencies(List<Long> boundsMs, List<Long> counts) {
-    private static final int BOUNDS_BELOW_LEVEL_13 = 13;
-
-    /** Returns the histogram with the buckets that all nodes of a feature level have, and can add up. */
-    public Latencies atLevel(int level) {
-      return level < FeatureLevel.LEVEL_13 ? cutTo(BOUNDS_BELOW_LEVEL_13) : this;
-    }
-
     private Latencies cutTo(int bounds) {
       long beyond = counts.stream().skip(bounds).mapToLong(Long::longValue).sum();
       return new Latencies(boundsMs.subList(0, bounds),

@@ -80,9 +80,6 @@ public interface GatewayNode {
   /** Returns the number of shards with partitions; 1 when it is not known. */
   int shards();
 
-  /** Returns the feature level that the cluster uses. */
-  int featureLevel();
-
   /** Returns the node's id in the ring. */
   String nodeId();
 

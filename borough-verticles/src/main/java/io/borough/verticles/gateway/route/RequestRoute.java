@@ -2,7 +2,6 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.ActorCalls;
 import io.borough.Payload;
-import io.borough.Principal;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
@@ -11,7 +10,6 @@ import io.borough.impl.http.PassedHeaders;
 import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.impl.intercept.TraceHeaders;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
-import io.borough.impl.topology.Feature;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.gateway.connection.HttpExchange;
 import io.borough.verticles.gateway.flow.BodyReader;
@@ -182,15 +180,13 @@ public final class RequestRoute {
         .setRequestId(requestId(exchange.request()))
         .setIdleTimeoutMs(exchange.idleTimeoutMs())
         .setRead(read);
+    if (options.getIdleTimeoutMs() > 0) {
+      exchange.handOverDeadline();
+    }
     // A body that has waited for memory goes on in the context of another request, which has another span.
-    return principalOf(node, exchange)
-        .andThen(known -> {
-          if (options.getIdleTimeoutMs() > 0) {
-            exchange.handOverDeadline();
-          }
-        })
-        .compose(principal -> Contexts.call(exchange.context(),
-            () -> node.request(target.partition(), payload, options.setPrincipal(principal))))
+    return Future.succeededFuture(options.setPrincipal(exchange.client().principal()))
+        .compose(ofClient -> Contexts.call(exchange.context(),
+            () -> node.request(target.partition(), payload, ofClient)))
         .map(reply -> {
           Future<Void> uploaded = !read && reply.headers().contains(HandlerReply.KEEPS_READING) ? payload.sent(STREAM)
               : Future.succeededFuture();
@@ -199,15 +195,9 @@ public final class RequestRoute {
         });
   }
 
-  /** Returns the client's principal; null while the cluster is upgraded, when its requests must still be served. */
-  static Future<Principal> principalOf(GatewayNode node, HttpExchange exchange) {
-    Principal client = exchange.client().principal();
-    return Future.succeededFuture(Feature.PRINCIPALS.isAvailable(node.featureLevel()) ? client : null);
-  }
-
   private String requestId(HttpServerRequest request) {
     String key = request.getHeader(REQUEST_ID);
-    return key == null ? RequestOptions.DEFAULT_REQUEST_ID : RequestIds.ofKey(key, node.featureLevel());
+    return key == null ? RequestOptions.DEFAULT_REQUEST_ID : RequestIds.ofKey(key);
   }
 
   private static boolean isRead(String header) {

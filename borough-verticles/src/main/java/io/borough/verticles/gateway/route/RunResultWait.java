@@ -67,8 +67,8 @@ final class RunResultWait {
     TraceHeaders.forward(exchange.request().headers(), call.headers());
     call.headers().set(ServiceActor.METHOD, "watch").set(ONLY_FIRST_AND_LAST, "true");
     RequestOptions options = new RequestOptions().setTimeoutMs(exchange.remainingMs()).setRead(true);
-    return RequestRoute.principalOf(node, exchange)
-        .compose(principal -> node.request(exchange.partition(), call, options.setPrincipal(principal)))
+    return Future.succeededFuture(options.setPrincipal(exchange.client().principal()))
+        .compose(ofClient -> node.request(exchange.partition(), call, ofClient))
         .compose(reply -> {
           ReadStream<Buffer> body = ReplyResponse.onlyBodyOf(reply);
           return body == null ? Future.failedFuture(noResult("is missing")) : Future.succeededFuture(body);

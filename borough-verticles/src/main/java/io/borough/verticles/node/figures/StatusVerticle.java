@@ -9,7 +9,6 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.StatusRequest;
 import io.borough.impl.message.StatusMessages.UnreachedNode;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
@@ -76,7 +75,7 @@ public final class StatusVerticle extends VerticleBase {
   /** The messenger bounds the open requests. */
   private void fetch(Inbound<StatusRequest> request) {
     NodeAnnouncement other = membership.byNodeId(request.message().about());
-    if (other == null || other.node().featureLevel() < FeatureLevel.MESSAGES) {
+    if (other == null) {
       request.fail(ErrorCode.NODE_UNREACHABLE.failure("this node gets no figures of " + request.message().about()));
       return;
     }

@@ -9,7 +9,6 @@ import io.borough.impl.message.StatusMessages.UnreachedNode;
 import io.borough.impl.node.VertxCheck;
 import io.borough.impl.node.VertxFacts;
 import io.borough.impl.text.LogLimiter;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -220,7 +219,7 @@ public final class LinkVerticle extends VerticleBase {
       logged.put(nodeId, unreached.where());
       told.remove(nodeId);
     }
-    if (live != null && live.node().featureLevel() >= FeatureLevel.MESSAGES && told.add(nodeId)) {
+    if (live != null && told.add(nodeId)) {
       messenger.request(live.busId(), new StatusRequest(null, unreached), TELL_MS)
           .onFailure(unanswered -> told.remove(nodeId));
     }

@@ -29,13 +29,13 @@ record BusRequest(String partition, Payload payload, RequestOptions options) {
    * @param options changed and kept
    * @throws RuntimeException when the partition's name or a header is malformed
    */
-  static BusRequest of(String partition, Payload payload, MultiMap given, RequestOptions options, int featureLevel) {
+  static BusRequest of(String partition, Payload payload, MultiMap given, RequestOptions options) {
     if (partition == null) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the header \"partition\" is missing");
     }
     try {
       if (given.contains(REQUEST_ID)) {
-        options.setRequestId(RequestIds.ofKey(given.get(REQUEST_ID), featureLevel));
+        options.setRequestId(RequestIds.ofKey(given.get(REQUEST_ID)));
       }
       if (given.contains(TIMEOUT)) {
         options.setTimeoutMs(OptionValues.millis(TIMEOUT, given.get(TIMEOUT)));

@@ -49,7 +49,7 @@ final class BusValues {
     if (!headers.contains(ServiceActor.METHOD)) { // a sender may name it, and then gives the arguments as HTTP does
       payload.headers().set(BusTypes.CALL, body instanceof JsonObject || body instanceof Map ? BusTypes.FIELDS : "");
     }
-    return BusRequest.of(partition, payload, headers, options, host.routes().featureLevel());
+    return BusRequest.of(partition, payload, headers, options);
   }
 
   /** Returns what a payload takes as it is, and any other object as its JSON. */

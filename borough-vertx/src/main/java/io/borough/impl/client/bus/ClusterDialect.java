@@ -51,7 +51,7 @@ record ClusterDialect(BusHost host) implements Dialect {
       throw ErrorCode.INVALID_ARGUMENT.failure("no codec is registered for a body of " + body.getClass().getName());
     }
     BusRequest request = BusRequest.of(message.headers().get(BusRequest.PARTITION), Payload.of(body),
-        message.headers(), options, host.routes().featureLevel());
+        message.headers(), options);
     MultiMap headers = request.payload().headers();
     if (headers.getAll(BusTypes.CALL).stream().anyMatch(value -> BusTypes.marksAddress(BusTypes.CALL, value))) {
       headers.remove(BusTypes.CALL);

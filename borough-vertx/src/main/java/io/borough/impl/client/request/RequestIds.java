@@ -1,7 +1,6 @@
 package io.borough.impl.client.request;
 
 import io.borough.impl.stream.Digests;
-import io.borough.impl.topology.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
@@ -20,15 +19,9 @@ public final class RequestIds {
   /**
    * Returns the id for an {@code Idempotency-Key}: the key without its quotes or, when that cannot be an id, its
    * SHA-256 in hexadecimal digits. Empty for an empty key.
-   *
-   * @param featureLevel the cluster's. While a leader may be of a release that knows one spelling only, a key keeps its
-   *     quotes, as it has in the replies that this release has stored
    */
-  public static String ofKey(String key, int featureLevel) {
+  public static String ofKey(String key) {
     String bare = bare(key);
-    if (featureLevel < FeatureLevel.ANCHORS && !bare.isEmpty() && isValid(key)) {
-      return key;
-    }
     return isValid(bare) ? bare
         : HexFormat.of().formatHex(Digests.sha256().digest(bare.getBytes(StandardCharsets.UTF_8)));
   }
