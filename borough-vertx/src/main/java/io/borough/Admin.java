@@ -20,8 +20,7 @@ import java.util.function.Predicate;
  * needs, erases partitions, splits shards, and pauses or limits tasks. From {@link Borough#admin}.
  *
  * <p>The target is the data nodes' option {@link io.borough.options.BackupOptions#setTo backup.to}; without it the
- * calls for backups fail with {@code INVALID_OPTION}. They need feature level 10, and fail with {@code UNSUPPORTED}
- * below it. Any thread may call; futures complete on the caller's context.
+ * calls for backups fail with {@code INVALID_OPTION}. Any thread may call; futures complete on the caller's context.
  */
 public interface Admin {
   /**
@@ -47,9 +46,9 @@ public interface Admin {
    * Backs up the log now, without waiting for {@link io.borough.options.BackupOptions#setLogEveryMs its schedule}. The
    * target then has every write that was acknowledged before this call. Calls that come at once share the work.
    *
-   * @return the time that can now be restored. Fails with {@code INVALID_OPTION} without {@code backup.logEveryMs},
-   *     with {@code UNSUPPORTED} below feature level 11, and with {@code BACKUP_FAILED}, also when the upload or a full
-   *     backup that must precede it is still running after a minute
+   * @return the time that can now be restored. Fails with {@code INVALID_OPTION} without {@code backup.logEveryMs}, and
+   *     with {@code BACKUP_FAILED}, also when the upload or a full backup that must precede it is still running after a
+   *     minute
    */
   Future<Instant> backupLog();
 
@@ -92,8 +91,8 @@ public interface Admin {
    * snapshot: an item that is made, or a message that is refused, during the count may be missing from it.
    *
    * @param pattern a partition's name, or a prefix followed by {@code *}. It need not be deployed
-   * @return the counts. Fails with {@code INVALID_ARGUMENT} for a malformed pattern, with {@code UNSUPPORTED} while a
-   *     leader does not read feature level 11, and as a read does when a shard has no leader for a minute
+   * @return the counts. Fails with {@code INVALID_ARGUMENT} for a malformed pattern, and as a read does when a shard
+   *     has no leader for a minute
    */
   Future<PendingWork> pending(String pattern);
 
@@ -119,8 +118,7 @@ public interface Admin {
    * @param options the rate, and whether the sweep only counts
    * @param progress gets the report so far after each step, on the caller's context; false ends the sweep
    * @return the last report. Fails with {@code INVALID_ARGUMENT} for a malformed pattern, with {@code NO_HANDLER} when
-   *     no live node has actors for it, with {@code UNSUPPORTED} below feature level 11 unless it only counts, and as a
-   *     read does when a shard's partitions cannot be listed
+   *     no live node has actors for it, and as a read does when a shard's partitions cannot be listed
    */
   Future<MigrationReport> migrate(String pattern, SweepOptions options, Predicate<MigrationReport> progress);
 
@@ -143,15 +141,15 @@ public interface Admin {
    * Begins an erasure as {@link #erase} does, without waiting for its completion.
    *
    * @param partition the name
-   * @return the erasure's revision. Fails as a write does, with {@code NAME_INVALID}, with {@code UNSUPPORTED} below
-   *     feature level 11, and with {@code OVERLOADED} while the shard has 1,000 erasures that are not complete
+   * @return the erasure's revision. Fails as a write does, with {@code NAME_INVALID}, and with {@code OVERLOADED} while
+   *     the shard has 1,000 erasures that are not complete
    */
   Future<Long> startErasure(String partition);
 
   /**
    * Lists the erasures that are not complete, and the last 100 complete ones of each shard.
    *
-   * @return the erasures, the oldest first. Fails as a read does, and with {@code UNSUPPORTED} below feature level 11
+   * @return the erasures, the oldest first. Fails as a read does
    */
   Future<List<ErasureInfo>> erasures();
 
@@ -169,10 +167,10 @@ public interface Admin {
    *
    * @param shard its number
    * @return the number of the new shard, when the ring has it. These failures change nothing: {@code NOT_FOUND} for an
-   *     unknown shard; {@code INVALID_ARGUMENT} for the system shard, or beyond the bound on shards;
-   *     {@code UNSUPPORTED} below feature level 11; {@code UNAVAILABLE} beside another split, a move or a backup, while
-   *     a replica is down, or when the split was abandoned. After an {@link io.borough.error.UnknownOutcomeException}
-   *     the split may go on, and {@link Borough#ring} shows its end
+   *     unknown shard; {@code INVALID_ARGUMENT} for the system shard, or beyond the bound on shards; {@code
+   *     UNAVAILABLE} beside another split, a move or a backup, while a replica is down, or when the split was
+   *     abandoned. After an {@link io.borough.error.UnknownOutcomeException} the split may go on, and {@link
+   *     Borough#ring} shows its end
    */
   Future<Integer> split(int shard);
 
@@ -184,8 +182,7 @@ public interface Admin {
    * @param prefix of the partitions' names: empty for all schedules, {@code .schedule/} for those of the cluster
    * @param after the {@link ScheduleInfo#cursor} behind which the list begins, or null
    * @param limit 1 to 1,000; {@link Listing#isCut(List)} tells whether more follow
-   * @return the schedules. Fails with {@code INVALID_ARGUMENT}, with {@code UNSUPPORTED} below feature level 11, and as
-   *     a read does
+   * @return the schedules. Fails with {@code INVALID_ARGUMENT}, and as a read does
    */
   Future<List<ScheduleInfo>> schedules(String prefix, String after, int limit);
 
@@ -202,7 +199,7 @@ public interface Admin {
    * Lists each name of tasks that has a function, a task or an operator's setting. The counts are the sums over the
    * data nodes that answer within three seconds.
    *
-   * @return the names in their order. Fails with {@code UNSUPPORTED} below feature level 12, and as a read does
+   * @return the names in their order. Fails as a read does
    */
   Future<List<TaskLimits>> taskLimits();
 
@@ -215,8 +212,8 @@ public interface Admin {
    * @param name as {@link #taskLimits} lists it
    * @return the ids of the ring's nodes that have not confirmed the stored setting within three seconds. It is in force
    *     on all others, and these follow within seconds of reaching the cluster. Fails with {@code NOT_FOUND} for a name
-   *     that is not listed, with {@code INVALID_ARGUMENT} for a malformed one, with {@code UNSUPPORTED} below feature
-   *     level 12, and as a write does; the call may then be repeated
+   *     that is not listed, with {@code INVALID_ARGUMENT} for a malformed one, and as a write does; the call may then
+   *     be repeated
    */
   Future<List<String>> pauseTasks(String name);
 

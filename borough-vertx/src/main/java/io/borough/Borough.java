@@ -516,9 +516,8 @@ public interface Borough {
    * reads it. A time at which the former run is still open is skipped and counted. One late run makes up for all times
    * at which the cluster was down.
    *
-   * <p>The node stores the times in the background, once it has started and the cluster has feature level 11. When
-   * nodes differ, the times of the node that has started last count. The schedule stays until {@link
-   * Admin#removeSchedule}.
+   * <p>The node stores the times in the background, once it has started. When nodes differ, the times of the node that
+   * has started last count. The schedule stays until {@link Admin#removeSchedule}.
    *
    * @param name 1 to 64 ASCII letters, digits, '_', '.' or '-'; also the name of the task
    * @param cron the times
@@ -907,8 +906,8 @@ public interface Borough {
    * }</pre>
    *
    * <p>One of the nodes that have declared the highest version keeps the view, and another one takes over when it
-   * fails. Nothing is built before the cluster has feature level 10. Declaring the same version and pattern again on
-   * one node keeps the first function, so that every instance of a verticle may declare the view.
+   * fails. Declaring the same version and pattern again on one node keeps the first function, so that every instance of
+   * a verticle may declare the view.
    *
    * @param name 1 to 64 ASCII letters, digits, {@code _}, {@code .} or {@code -}, beginning with a letter or a digit
    * @param version 1 or more. Raise it when the function or the pattern changes: the new rows are built beside the

@@ -34,7 +34,7 @@ import io.vertx.core.streams.ReadStream;
  *       In a cluster that was restored or recovered, the cursor of another cluster is {@code COMPACTED} instead;
  *   <li>{@code INVALID_ARGUMENT}, {@code NAME_INVALID} or {@code KEY_TOO_LARGE}: the options, the prefix or a bound of
  *       the range are invalid, or the name begins with {@code .view/}: the partitions of views have no feed;
- *   <li>{@code UNSUPPORTED}: the cluster is below feature level 10, or no replica of a shard keeps a history;
+ *   <li>{@code UNSUPPORTED}: no replica of a shard keeps a history;
  *   <li>{@code OVERLOADED}: the feeds of this node follow too many shards, more than half of {@code
  *       stream.maxPendingCalls};
  *   <li>{@code NOT_STARTED} or {@code STOPPED}: this node does not run. After its next start a new feed can resume.

@@ -264,8 +264,7 @@ public interface Partition {
    * fails, or this node dies, nothing is changed. What was stored of the blob by then is removed at once where that can
    * be written, and otherwise by the shard when the upload expires: after 30 seconds by default, and 5 to 60 seconds
    * more than the deadline in general. A running upload keeps extending that time. One that could not do so for that
-   * long, or whose verticle was undeployed that long ago, fails with {@code UNAVAILABLE}. Below feature level 9 an
-   * upload does not expire, and the parts go with a change of the same blob a day later.
+   * long, or whose verticle was undeployed that long ago, fails with {@code UNAVAILABLE}.
    *
    * <p>The stream may take any time, so the deadline holds for each write, and not for the call.
    *
@@ -282,9 +281,6 @@ public interface Partition {
    * Stores a blob that is removed with all its parts when its time to live has passed; otherwise as {@link
    * #putBlob(Buffer, ReadStream)}. A stream that is being read by then stays complete. Replacing or deleting the blob
    * ends its time to live.
-   *
-   * <p>Fails also with {@link io.borough.error.RejectedException} {@code UNSUPPORTED} below feature level 9, before the
-   * stream is read.
    *
    * @param key 0 to {@code maxKeyBytes} - 21 bytes
    * @param stream the bytes
@@ -384,8 +380,7 @@ public interface Partition {
 
   /**
    * Sets a timer that runs at the times of a schedule, as {@link Turn#setCron(String, Cron, Payload)} does; otherwise
-   * as {@link #setTimer}. The first time is the next one by this node's clock. Fails with {@code UNSUPPORTED} below
-   * feature level 11.
+   * as {@link #setTimer}. The first time is the next one by this node's clock.
    *
    * @param id 1 to 64 bytes of UTF-8
    * @param cron the times
@@ -395,8 +390,7 @@ public interface Partition {
   Future<Long> setCron(String id, Cron cron, Payload payload);
 
   /**
-   * Returns {@link Turn#startTask tasks} of the partition, in the order of their keys as bytes; linearizable. Fails
-   * with {@code UNSUPPORTED} below feature level 10.
+   * Returns {@link Turn#startTask tasks} of the partition, in the order of their keys as bytes; linearizable.
    *
    * @param after the key behind which to begin; null for the first ones
    * @param limit how many at most, 1 to 1,000
@@ -524,8 +518,8 @@ public interface Partition {
    * and the result count the omitted messages and tasks.
    *
    * <p>Reads only as fast as the stream takes bytes, so the deadline holds for each page, and not for the call. Fails
-   * as a {@link #scan} does, with {@code UNSUPPORTED} below feature level 10, and with the stream's failure as it is.
-   * The last line is written only when all others were read, and an import refuses lines without it.
+   * as a {@link #scan} does, and with the stream's failure as it is. The last line is written only when all others were
+   * read, and an import refuses lines without it.
    *
    * @param out ended after the last line; left open after a failure
    * @return completes when the stream has ended
@@ -552,9 +546,9 @@ public interface Partition {
    * meanwhile; beyond the first 1,000 entries it misses a change that comes just before its write.
    *
    * <p>Fails also with {@link io.borough.error.RejectedException}: {@code INVALID_ARGUMENT}, {@code KEY_TOO_LARGE},
-   * {@code VALUE_TOO_LARGE} or {@code PAYLOAD_TOO_LARGE} with the number of the line; {@code INVALID_ARGUMENT} when
-   * the lines are cut off; {@code FORMAT_TOO_NEW}; and {@code UNSUPPORTED} below feature level 10, before the stream is
-   * read. A failure of the stream is passed on as it is. The deadline holds for each write, and not for the call.
+   * {@code VALUE_TOO_LARGE} or {@code PAYLOAD_TOO_LARGE} with the number of the line; {@code INVALID_ARGUMENT} when the
+   * lines are cut off; and {@code FORMAT_TOO_NEW}. A failure of the stream is passed on as it is. The deadline holds
+   * for each write, and not for the call.
    *
    * @param in UTF-8 or UTF-16, with any line ends; read as fast as it is written, and left paused after a failure
    * @return what the export holds, with the entries that have expired since

@@ -170,8 +170,7 @@ public interface Turn extends ReadTurn {
    * for all times that were missed while the partition had no leader or the timer's turn failed.
    *
    * <p>When the timer with this id has an {@link Cron#equals equal} schedule, only its payload is replaced. So an actor
-   * may set its schedule in any turn, and neither loses an overdue run nor repeats one. The turn fails with {@code
-   * UNSUPPORTED} below feature level 11.
+   * may set its schedule in any turn, and neither loses an overdue run nor repeats one.
    *
    * @param id 1 to 64 bytes of UTF-8
    * @param cron the times
@@ -215,9 +214,8 @@ public interface Turn extends ReadTurn {
    * @param message a body of at most 64 KiB, and no streams
    * @return the message, which can be told what to do after a refusal
    * @throws io.borough.error.RejectedException {@code PAYLOAD_TOO_LARGE}, {@code NAME_INVALID}, {@code
-   *     INVALID_ARGUMENT}, {@code BATCH_TOO_LARGE} beyond 1,024 messages or {@code maxBatchBytes} in one turn, {@code
-   *     UNSUPPORTED} below feature level 10, or {@code TURN_OVER}. The turn then fails with that code, even if the
-   *     actor catches the exception
+   *     INVALID_ARGUMENT}, {@code BATCH_TOO_LARGE} beyond 1,024 messages or {@code maxBatchBytes} in one turn, or
+   *     {@code TURN_OVER}. The turn then fails with that code, even if the actor catches the exception
    * @throws HandlerException {@code UNKNOWN_METHOD}, likewise, when this node knows the receiver's service from {@link
    *     Borough#deployService} and the message names none of its methods
    */
@@ -282,7 +280,6 @@ public interface Turn extends ReadTurn {
    * @param <S> the interface
    * @param <R> the result
    * @return the question, which can be told which methods its answer calls
-   * @throws io.borough.error.RejectedException also {@code UNSUPPORTED} below feature level 12
    */
   default <S, R> Question<R> ask(Class<S> service, String partition, Function<S, Future<R>> call) {
     return RecordedQuestion.ask(this, service, partition, call);
@@ -345,7 +342,6 @@ public interface Turn extends ReadTurn {
    * @param name the timer's name, which is also its id
    * @param delay 0 or more
    * @return this
-   * @throws io.borough.error.RejectedException also {@code UNSUPPORTED} below feature level 12
    */
   default Turn setNamedTimer(String name, Duration delay) {
     return setTimer(name, delay, this instanceof ActorCalls.TurnWrites writes
@@ -363,8 +359,8 @@ public interface Turn extends ReadTurn {
    *
    * @param cause names one piece of work for ever, such as an invoice's number; null returns to the turn's own cause
    * @return this
-   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} unless the text has 1 to 1,024 characters,
-   *     {@code UNSUPPORTED} below feature level 12, or {@code TURN_OVER}. The turn then fails with that code
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} unless the text has 1 to 1,024 characters, or
+   *     {@code TURN_OVER}. The turn then fails with that code
    */
   Turn setCause(String cause);
 
@@ -377,8 +373,8 @@ public interface Turn extends ReadTurn {
    *
    * @param text names one task or message for ever
    * @return this
-   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} unless the text has 1 to 1,024 characters,
-   *     {@code UNSUPPORTED} below feature level 14, or {@code TURN_OVER}. The turn then fails with that code
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} unless the text has 1 to 1,024 characters, or
+   *     {@code TURN_OVER}. The turn then fails with that code
    */
   Turn deriveNextId(String text);
 
@@ -413,8 +409,8 @@ public interface Turn extends ReadTurn {
    * @param input a body of at most 64 KiB and no streams; null for none
    * @return this
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT}, {@code PAYLOAD_TOO_LARGE}, {@code
-   *     BATCH_TOO_LARGE} beyond 1,024 tasks or {@code maxBatchBytes} in one turn, {@code UNSUPPORTED} below feature
-   *     level 10, or {@code TURN_OVER}. The turn then fails with that code, even if the actor catches the exception
+   *     BATCH_TOO_LARGE} beyond 1,024 tasks or {@code maxBatchBytes} in one turn, or {@code TURN_OVER}. The turn then
+   *     fails with that code, even if the actor catches the exception
    */
   Turn startTask(String key, String name, Payload input);
 
@@ -436,8 +432,7 @@ public interface Turn extends ReadTurn {
    * @param <T> the interface
    * @param <R> the task's result
    * @return the task, which can be told which methods to call at its end
-   * @throws io.borough.error.RejectedException also {@code INVALID_ARGUMENT} when the call breaks these rules, and
-   *     {@code UNSUPPORTED} below feature level 11
+   * @throws io.borough.error.RejectedException also {@code INVALID_ARGUMENT} when the call breaks these rules
    */
   default <T, R> StartedTask<R> callTask(String key, Class<T> tasks, Function<T, Future<R>> call) {
     return RecordedTask.start(this, key, tasks, call, false);

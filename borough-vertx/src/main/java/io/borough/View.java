@@ -60,8 +60,7 @@ public interface View {
    * rows there are. Totals change in the same write as their rows.
    *
    * <p>The call waits for the first build that has totals, as a list does. It fails with {@code NO_TOTALS} when the
-   * view is not declared {@link ViewFunction#withTotals(Class) with totals}, and with {@code UNSUPPORTED} while the
-   * cluster's feature level is below 12.
+   * view is not declared {@link ViewFunction#withTotals(Class) with totals}.
    *
    * @param prefix {@link ViewRow#keyOf} a record of the key's first components, or of all; empty for all rows. Other
    *     bytes are {@code INVALID_ARGUMENT}

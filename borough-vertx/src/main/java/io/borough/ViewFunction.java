@@ -43,8 +43,7 @@ public interface ViewFunction {
    * that cannot be decoded. Such an entry has no rows, and {@link io.borough.info.ViewInfo#skipped()} counts it, until
    * the entry is written again or removed, or a new version of the view is built.
    *
-   * <p>An {@link Error}, a null or too large a result still makes the view stuck. So does an exception while the
-   * cluster's feature level is below 11.
+   * <p>An {@link Error}, a null or too large a result still makes the view stuck.
    *
    * @return the function to declare; one that wraps it skips nothing
    */
@@ -54,8 +53,7 @@ public interface ViewFunction {
 
   /**
    * Returns this function for a view that keeps {@link View#totals(Buffer) totals}: a count for every leading part of
-   * its key. Adding, changing or removing totals needs a new version of the view. No node keeps that version while the
-   * cluster's feature level is below 12.
+   * its key. Adding, changing or removing totals needs a new version of the view.
    *
    * @param key the record that is the key of every row. A row with another key makes the view stuck
    * @return the function to declare; one that wraps it has no totals

@@ -91,7 +91,7 @@ public final class BackupOptions extends AbstractOptions<BackupOptions> {
 
   /**
    * Sets how often the cluster adds its new log entries to the target, so that times between full backups can be
-   * restored. Needs a target, and begins with a full backup once the cluster has feature level 11.
+   * restored. Needs a target, and begins with a full backup.
    *
    * @param logEveryMs milliseconds, 1,000 to a year; 0, the default, for no backup of the log
    * @return this

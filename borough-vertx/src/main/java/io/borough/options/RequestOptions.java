@@ -108,7 +108,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
    * <p>While a stream of the request is open at the handler, the deadline of both sides is this long after the last
    * progress. Before and after that it is the later of that time and {@link #setTimeoutMs}. After the reply, all open
    * streams fail with {@code STREAM_RESET} when none has made progress for this long. An actor's turn still ends after
-   * {@code turnTimeoutMs}. A request with streams fails with {@code UNSUPPORTED} below feature level 13.
+   * {@code turnTimeoutMs}.
    *
    * @param idleTimeoutMs milliseconds, at most 3,600,000; 0, the default, for a fixed deadline
    * @return this
@@ -167,7 +167,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
 
   /**
    * Sets on whose behalf the request is made: see {@link io.borough.Call#principal}. The options' JSON neither has nor
-   * sets it. The request fails with {@code UNSUPPORTED} below feature level 11.
+   * sets it.
    *
    * @param principal null for nobody, also in a turn or a route that has a principal
    * @return this
