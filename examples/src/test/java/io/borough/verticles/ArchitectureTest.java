@@ -464,6 +464,17 @@ class ArchitectureTest {
         .check(classes);
   }
 
+  /** The actor, the declaration and the calling side stand above the engine, and the stored rows below it. */
+  @Test
+  void theEngineOfWorkflowsLiesBelowTheirApi() {
+    noClasses().that().resideInAPackage("io.borough.workflows.impl..")
+        .should().dependOnClassesThat(resideInAPackage("io.borough.workflows").and(not(describe("are values",
+            type -> type.getName().matches(".*\\.(Workflow(Failure|State|Status.*)?|Signal|UndoableStep\\$Undo)")))))
+        .check(classes);
+    noClasses().that().resideInAnyPackage("io.borough.workflows.impl", "io.borough.workflows.impl.inferred")
+        .should().dependOnClassesThat().resideInAPackage("io.borough.workflows.impl.engine").check(classes);
+  }
+
   @Test
   void theInferredRulesOfWorkflowsHaveOneEntrance() {
     noClasses().that().resideOutsideOfPackage("io.borough.workflows.impl.inferred")

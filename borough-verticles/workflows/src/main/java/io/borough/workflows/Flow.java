@@ -33,7 +33,7 @@ import java.util.function.Function;
  *
  * <p>Thread: that of the workflow's method, during its call. A step on another thread blocks the run.
  */
-public sealed interface Flow permits Replay {
+public sealed interface Flow permits ReplayFlow {
   /**
    * Begins a {@link io.borough.Turn#callTask task}, which takes effect <b>at least once</b>. Its {@link
    * io.borough.Task#id id} follows from the run's id and the step's name, and from its method unless the declaration

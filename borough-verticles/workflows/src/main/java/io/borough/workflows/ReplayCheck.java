@@ -4,6 +4,7 @@ import io.borough.Borough;
 import io.borough.Partition;
 import io.borough.workflows.impl.Blockage;
 import io.borough.workflows.impl.RunRow;
+import io.borough.workflows.impl.engine.SavedRuns;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -51,7 +52,7 @@ final class ReplayCheck {
     partition.get(Buffer.buffer(RunRow.KEY))
         .compose(row -> !mayBeOpen(row) ? Future.<Void>succeededFuture() : SavedRuns.read(partition).map(entries -> {
           if (mayBeOpen(entries.get(RunRow.KEY))) { // it may have ended between the two reads
-            count(name, SavedRuns.check(declaration, storedNames, entries));
+            count(name, SavedRuns.check(declaration.code(), storedNames, entries));
           }
           return null;
         }))

@@ -5,7 +5,7 @@ package io.borough.workflows;
  *
  * @param <R> its result
  */
-public sealed interface Step<R> permits UndoableStep, Replay.Wait {
+public sealed interface Step<R> permits UndoableStep, ReplayFlow.Wait {
   /** The reason of the refusal, with the status 504, of a task that has {@link UndoableStep#giveUpAfter given up}. */
   String GAVE_UP = "GAVE_UP";
 

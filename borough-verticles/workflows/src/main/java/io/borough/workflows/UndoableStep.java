@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param <S> the interface of the task or service
  * @param <R> the step's result
  */
-public sealed interface UndoableStep<S, R> extends Step<R> permits Replay.Call {
+public sealed interface UndoableStep<S, R> extends Step<R> permits ReplayFlow.Call {
   /**
    * Lets a task give up, where it would otherwise be awaited without a limit or block its run. It gives up when the
    * time or its attempts are over, when its task is lost, and when the run fails, is cancelled or passes its deadline.

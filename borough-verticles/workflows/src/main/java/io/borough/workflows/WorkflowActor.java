@@ -23,6 +23,13 @@ import io.borough.workflows.impl.Blockage;
 import io.borough.workflows.impl.Inbox;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.engine.Checkup;
+import io.borough.workflows.impl.engine.ChildMessages;
+import io.borough.workflows.impl.engine.Run;
+import io.borough.workflows.impl.engine.RunAction;
+import io.borough.workflows.impl.engine.SavedRuns;
+import io.borough.workflows.impl.engine.SettledOutcome;
+import io.borough.workflows.impl.engine.StepWork;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -177,7 +184,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   private Void startRun(RunRow.Parent parent, I given) {
     input.set(given);
-    RunRow row = Run.rowOfNew(declaration, idOfNewRun(), now());
+    RunRow row = Run.rowOfNew(declaration.code(), idOfNewRun(), now());
     row.parent = parent;
     boolean keepsKeys = declaration.hasKeysOfLevel13(turn().foundingLevel())
         || ChildMessages.startsChildOfLevel13(turn());
@@ -201,7 +208,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   /** Replaces the run by its next round, which has the stored input and the given entries of signals. */
   private Void beginNextRound(SortedMap<String, Buffer> waiting) {
-    RunRow row = Run.rowOfNew(declaration, run.row.idOfNextRound(), now());
+    RunRow row = Run.rowOfNew(declaration.code(), run.row.idOfNextRound(), now());
     row.number = run.row.number;
     row.round = run.row.round + 1;
     row.firstInput = run.row.firstInput;
@@ -246,7 +253,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   }
 
   private Run<I, R> runOf(RunRow row, SortedMap<String, Buffer> entries) {
-    return new Run<>(declaration, input::get, row, entries)
+    return new Run<>(declaration.code(), input::get, row, entries)
         .withStoredNames(tasks -> ServiceCall.storedNameOf(turn(), tasks));
   }
 
@@ -447,7 +454,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     if (id.startsWith(VERSION_TIMERS)) {
       return run == null || run.row.state.hasEnded() ? Future.succeededFuture()
           : Checkup.lostSteps(run, turn(), runRow.get()).compose(lost -> refusing(() -> checkedUp(lost)));
-    } else if (id.startsWith(Settlement.TIMERS)) {
+    } else if (id.startsWith(SettledOutcome.TIMERS)) {
       return refusing(() -> settle(timer));
     } else if (id.equals(DEADLINE_TIMER) || id.equals(LEVEL_12_DEADLINE_TIMER)) {
       if (run != null && run.row.deadline != null) {
@@ -485,7 +492,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
       return null;
     }
     WorkflowState before = started().row.state; // a termination changes it
-    Buffer order = Settlement.textOf(timer.payload());
+    Buffer order = SettledOutcome.textOf(timer.payload());
     RunAction action = RunAction.ofTimer(timer.id());
     if (action == null) {
       run.settle(order, now());

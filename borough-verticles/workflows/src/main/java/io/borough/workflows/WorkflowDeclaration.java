@@ -1,18 +1,15 @@
 package io.borough.workflows;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.borough.ValueDeclaration;
-import io.borough.codec.Codec;
 import io.borough.workflows.impl.RunRow;
-import io.borough.workflows.impl.inferred.InferredRun;
-import java.lang.invoke.MethodType;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
+import io.borough.workflows.impl.engine.Run;
+import io.borough.workflows.impl.engine.WorkflowCode;
+import io.borough.workflows.impl.engine.WorkflowCode.Stored;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -28,38 +25,16 @@ public final class WorkflowDeclaration<I, R> {
 
   final Stored<I> input;
   final Stored<R> result; // null for Void
-  final BiFunction<Flow, I, R> method;
+  private final BiFunction<Flow, I, R> method;
   final List<Signal<?>> signals;
   final List<Integer> versions; // ascending
-  final Duration deadline; // null for none
+  private final Duration deadline; // null for none
   final Duration keepFor;
   private final Rules rules;
+  private final WorkflowCode<I, R> code;
 
   /** The settings that concern the identity of steps. */
   private record Rules(boolean matchesByPosition, boolean keysByName) {}
-
-  /** A declared value, with a codec that needs no turn. */
-  record Stored<T>(ValueDeclaration<T> value, Codec<T> codec, Class<?> type) {
-    static <T> Stored<T> of(String name, Class<T> type) {
-      return new Stored<>(ValueDeclaration.of(name, type, null), Codec.of(type),
-          MethodType.methodType(type).wrap().returnType());
-    }
-
-    static <T> Stored<T> of(String name, TypeReference<T> type) {
-      Codec<T> codec = Codec.generic(type);
-      Type raw = type.getType() instanceof ParameterizedType generic ? generic.getRawType() : type.getType();
-      return new Stored<>(ValueDeclaration.of(name, codec, null), codec,
-          raw instanceof Class<?> known ? known : Object.class);
-    }
-
-    static <T> Stored<T> ofResult(Class<T> type) {
-      return type == Void.class ? null : of(Run.RESULT, type);
-    }
-
-    static <T> Stored<T> ofResult(TypeReference<T> type) {
-      return type.getType() == Void.class ? null : of(Run.RESULT, type);
-    }
-  }
 
   private WorkflowDeclaration(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method,
       List<Signal<?>> signals, List<Integer> versions, Duration deadline, Duration keepFor, Rules rules) {
@@ -71,6 +46,10 @@ public final class WorkflowDeclaration<I, R> {
     this.deadline = deadline;
     this.keepFor = keepFor;
     this.rules = rules;
+    this.code = new WorkflowCode<>(input, result, (replay, given) -> method.apply(new ReplayFlow(replay), given),
+        method.getClass().getClassLoader(),
+        signals.stream().collect(Collectors.toUnmodifiableMap(signal -> signal, signal -> signal.codec)), versions,
+        deadline, rules.matchesByPosition);
   }
 
   /**
@@ -196,11 +175,9 @@ public final class WorkflowDeclaration<I, R> {
     return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, other);
   }
 
-  /** Returns what the rules of an inferred run need. */
-  InferredRun.Code<I> inferredCode(Supplier<I> decoder) {
-    return new InferredRun.Code<>(input.type(), input.codec(), decoder,
-        name -> signals.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow().codec,
-        rules.matchesByPosition);
+  /** Returns what the engine needs of this declaration. */
+  WorkflowCode<I, R> code() {
+    return code;
   }
 
   /** This must not follow the present level, at which a restore may start a run of a lower level again. */

@@ -12,12 +12,4 @@ import io.vertx.core.json.JsonObject;
  * @param message what has happened, for people
  * @param body null for none
  */
-public record WorkflowFailure(String step, int status, String reason, String message, JsonObject body) {
-  static WorkflowFailure of(String step, HandlerException refusal) {
-    return new WorkflowFailure(step, refusal.status(), refusal.reason(), refusal.getMessage(), refusal.body());
-  }
-
-  HandlerException toException() {
-    return new HandlerException(status, reason, message, body);
-  }
-}
+public record WorkflowFailure(String step, int status, String reason, String message, JsonObject body) {}

@@ -10,6 +10,10 @@ import io.borough.options.RequestOptions;
 import io.borough.workflows.impl.Blockage;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.engine.Run;
+import io.borough.workflows.impl.engine.RunAction;
+import io.borough.workflows.impl.engine.SavedRuns;
+import io.borough.workflows.impl.engine.SettledOutcome;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -175,7 +179,7 @@ public final class Workflows {
     if (!entries.containsKey(RunRow.KEY)) {
       return "the exported partition has no run";
     }
-    WorkflowFailure cause = SavedRuns.check(workflow, storedNames, entries);
+    WorkflowFailure cause = SavedRuns.check(workflow.code(), storedNames, entries);
     return cause == null || Blockage.isWarning(cause) ? null : cause.reason() + ": " + cause.message();
   }
 
@@ -194,15 +198,15 @@ public final class Workflows {
    *     the step is not open, or its kind cannot have this outcome
    */
   public static Future<Void> settle(Borough borough, String partition, String step, Settlement outcome) {
-    Objects.requireNonNull(outcome, "outcome");
+    SettledOutcome given = Objects.requireNonNull(outcome, "outcome").outcome;
     Partition run = borough.partition(partition);
     return SavedRuns.read(run).compose(entries -> {
       if (!entries.containsKey(RunRow.KEY)) {
         throw Run.noRun();
       }
-      StepRow row = outcome.stepAmong(SavedRuns.stepsIn(entries).stream().filter(StepRow::needsOutcome).toList(), step);
-      return run.setTimer(Settlement.TIMERS + StepRow.keyOf(row.number), Instant.EPOCH,
-          Payload.of(outcome.toBuffer(row).toString()));
+      StepRow row = given.stepAmong(SavedRuns.stepsIn(entries).stream().filter(StepRow::needsOutcome).toList(), step);
+      return run.setTimer(SettledOutcome.TIMERS + StepRow.keyOf(row.number), Instant.EPOCH,
+          Payload.of(given.toBuffer(row).toString()));
     }).mapEmpty();
   }
 

@@ -6,8 +6,8 @@
  * states its steps by a {@link io.borough.workflows.Flow}. {@link io.borough.workflows.Workflows} checks changed code
  * against open runs, and settles steps.
  *
- * <p>One partition holds one run. Each event is a turn, in which {@code Run} stores the event and has a {@code Replay}
- * call the method from its beginning. Both are pure, and the actor writes what they decide.
+ * <p>One partition holds one run. Each event is a turn, in which the engine in {@code impl.engine} stores the event and
+ * calls the method from its beginning. The actor writes what the engine decides.
  *
  * <p>Thread: the actor's context, so the method must not block.
  */

@@ -29,6 +29,7 @@ import io.borough.testing.InferredRow;
 import io.borough.testing.NodeTest;
 import io.borough.workflows.WorkflowStatus.OpenStep;
 import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.engine.RunAction;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

@@ -6,6 +6,7 @@ import io.borough.testing.InferredRow;
 import io.borough.testing.ProcessTest;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.engine.Run;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -68,7 +69,7 @@ class HashOrderTest {
     JsonObject rows = saved.getJsonObject("rows");
     JsonArray calls = saved.getJsonArray("calls");
     rows.fieldNames().forEach(key -> entries.put(key, Buffer.buffer(rows.getString(key))));
-    Run<Payroll, Void> run = new Run<>(PAYROLL, () -> Payroll.of(saved.getInteger("people")),
+    Run<Payroll, Void> run = new Run<>(PAYROLL.code(), () -> Payroll.of(saved.getInteger("people")),
         RunRow.read(entries.getOrDefault(RunRow.KEY, InferredRow.OF_LEVEL_12.of("id", Instant.EPOCH))), entries);
     do {
       for (StepRow open : List.copyOf(run.open())) {

@@ -8,6 +8,7 @@ import io.borough.testing.InferredRow;
 import io.borough.testing.UnitTest;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.engine.Run;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -49,7 +50,7 @@ class InputOrderTest {
     });
     Terms input = new Terms(new LinkedHashMap<>());
     order.forEach(name -> input.days().put(name, DAYS.get(name)));
-    Run<Terms, Void> run = new Run<>(code, () -> input,
+    Run<Terms, Void> run = new Run<>(code.code(), () -> input,
         RunRow.read(entries.getOrDefault(RunRow.KEY, firstRow.of("id", NOW))), entries);
     for (int i = 0; i < events; i++) {
       List.copyOf(run.open()).forEach(step -> run.succeeded(step, Buffer.buffer("null"), NOW));

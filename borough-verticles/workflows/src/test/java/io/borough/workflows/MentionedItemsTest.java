@@ -8,6 +8,7 @@ import io.borough.testing.InferredRow;
 import io.borough.testing.UnitTest;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.engine.Run;
 import io.vertx.core.Future;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
@@ -89,7 +90,7 @@ class MentionedItemsTest {
       return null;
     }).signals(APPROVED);
     RunRow row = RunRow.read(InferredRow.IDS_BY_ARGUMENTS.of("id", Instant.EPOCH));
-    Run<Payroll, Void> run = new Run<>(code, () -> input, row, new TreeMap<>());
+    Run<Payroll, Void> run = new Run<>(code.code(), () -> input, row, new TreeMap<>());
     run.signal(APPROVED.name(), Json.encodeToBuffer(outcome));
     run.advance(NOW);
     while (!run.open().isEmpty()) {

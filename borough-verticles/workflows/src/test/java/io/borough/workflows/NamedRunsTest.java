@@ -162,7 +162,7 @@ class NamedRunsTest {
     memory.run.checkedUp(List.of(payment), payment.began);
     memory.cancel();
 
-    memory.run.settle(Settlement.succeeded("receipt").toBuffer(payment), payment.began);
+    memory.run.settle(Settlement.succeeded("receipt").outcome.toBuffer(payment), payment.began);
     memory.retry();
     finishTasks(memory);
 

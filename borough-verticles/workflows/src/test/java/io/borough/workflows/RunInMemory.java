@@ -2,10 +2,12 @@ package io.borough.workflows;
 
 import io.borough.error.HandlerException;
 import io.borough.testing.InferredRow;
-import io.borough.workflows.Replay.NewStep;
 import io.borough.workflows.impl.Inbox;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.engine.Replay.NewStep;
+import io.borough.workflows.impl.engine.Run;
+import io.borough.workflows.impl.engine.RunAction;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import java.time.Duration;
@@ -38,11 +40,11 @@ final class RunInMemory {
   }
 
   RunInMemory(WorkflowDeclaration<String, String> code) {
-    this(code, Run.rowOfNew(code, "id", START));
+    this(code, Run.rowOfNew(code.code(), "id", START));
   }
 
   private RunInMemory(WorkflowDeclaration<String, String> code, RunRow row) {
-    run = new Run<>(code, () -> "input", row, entries);
+    run = new Run<>(code.code(), () -> "input", row, entries);
     advance();
   }
 
@@ -65,7 +67,7 @@ final class RunInMemory {
   }
 
   void load(WorkflowDeclaration<String, String> code) {
-    run = new Run<>(code, run.input, RunRow.read(entries.get(RunRow.KEY)), entries);
+    run = new Run<>(code.code(), run.input, RunRow.read(entries.get(RunRow.KEY)), entries);
   }
 
   WorkflowState state() {

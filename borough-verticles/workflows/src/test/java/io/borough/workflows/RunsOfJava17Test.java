@@ -16,6 +16,7 @@ import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.workflows.Survey.Catalog;
 import io.borough.workflows.Survey.Star;
+import io.borough.workflows.impl.engine.SavedRuns;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -89,7 +90,7 @@ class RunsOfJava17Test {
   void theCheckOfSavedRunsFindsNoChangedStepOrUndo(@TempDir Path folder) throws IOException {
     Files.copy(EXPORTS.resolve("inferred.jsonl"), folder.resolve("run.jsonl"));
     Workflows.assertReplays(Survey.INFERRED, folder);
-    assertThat(SavedRuns.check(Survey.INFERRED, Map.of(), SavedRuns.read(folder.resolve("run.jsonl"))))
+    assertThat(SavedRuns.check(Survey.INFERRED.code(), Map.of(), SavedRuns.read(folder.resolve("run.jsonl"))))
         .as("a warning of other arguments").isNull();
     Files.copy(EXPORTS.resolve("named.jsonl"), folder.resolve("run.jsonl"), REPLACE_EXISTING);
     Workflows.assertReplays(Survey.NAMED, folder);

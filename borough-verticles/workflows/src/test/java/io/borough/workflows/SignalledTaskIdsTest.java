@@ -7,6 +7,7 @@ import io.borough.testing.InferredRow;
 import io.borough.testing.UnitTest;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.engine.Run;
 import io.vertx.core.Future;
 import io.vertx.core.json.Json;
 import java.time.Instant;
@@ -55,7 +56,7 @@ class SignalledTaskIdsTest {
       }
     }).signals(approved);
     RunRow row = RunRow.read(InferredRow.IDS_BY_ARGUMENTS.of("id", Instant.EPOCH));
-    Run<Payroll, Void> run = new Run<>(code, () -> input, row, new TreeMap<>());
+    Run<Payroll, Void> run = new Run<>(code.code(), () -> input, row, new TreeMap<>());
     for (Object signal : signals) {
       run.signal(approved.name(), Json.encodeToBuffer(signal));
       run.advance(NOW);

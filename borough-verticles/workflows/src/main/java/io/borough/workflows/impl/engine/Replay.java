@@ -1,4 +1,4 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.engine;
 
 import static io.borough.impl.invariant.Invariants.broken;
 import static io.borough.workflows.impl.Blockage.BOUND_PASSED;
@@ -11,9 +11,15 @@ import static io.borough.workflows.impl.Blockage.UNREADABLE_STATE;
 import io.borough.BlockingCall;
 import io.borough.BlockingRun;
 import io.borough.ServiceCall;
+import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.workflows.Flow;
+import io.borough.workflows.Signal;
+import io.borough.workflows.UndoableStep.Undo;
+import io.borough.workflows.Workflow;
+import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.impl.Arguments;
 import io.borough.workflows.impl.Blockage;
 import io.borough.workflows.impl.DecodedResult;
@@ -40,16 +46,16 @@ import java.util.function.Supplier;
 
 /**
  * One call of a workflow's method against the stored steps of a run. It changes nothing: it finds the steps that would
- * begin, and how the call has ended.
+ * begin, and how the call has ended. Its public methods are those of {@link Flow} and its steps, which describe them.
  *
  * <p>A run that has stopped begins no step of the method, and is replayed only to find its undos. A named run needs
  * that only for those that it has not {@link NamedUndos stored}.
  *
  * <p>Thread: one, without I/O and without a clock.
  */
-final class Replay<I, R> implements Flow {
+public final class Replay<I, R> {
   static final int MAX_STEPS = 1_000;
-  static final int MAX_OPEN_STEPS = 100;
+  public static final int MAX_OPEN_STEPS = 100;
   private static final int MAX_OUTCOME_BYTES = 1 << 20;
   private static final int MAX_UNDO_BYTES = 1 << 20;
   static final int MAX_ARGUMENT_BYTES = 2 << 20; // of one turn: half of what it may write by default
@@ -73,7 +79,7 @@ final class Replay<I, R> implements Flow {
    *
    * @param call of a task or a call, with its arguments encoded; otherwise null
    */
-  record NewStep(StepRow row, ServiceCall<?> call, int argumentBytes) {}
+  public record NewStep(StepRow row, ServiceCall<?> call, int argumentBytes) {}
 
   private final Run<I, R> run;
   private final List<StepRow> stored; // without the undos
@@ -233,14 +239,14 @@ final class Replay<I, R> implements Flow {
   }
 
   private Replay<I, R> callMethod() {
-    if (!run.declaration.versions.contains(version())) {
+    if (!run.code.versions().contains(version())) {
       blockage = UNKNOWN_VERSION.at(null, "the run has the version " + version() + ", and the code has only "
-          + run.declaration.versions);
+          + run.code.versions());
       return this;
     }
     Throwable thrown = null;
     try {
-      result = run.declaration.method.apply(this, read(null, run.input));
+      result = run.code.method().apply(this, read(null, run.input));
     } catch (Throwable e) { // the suspension, or anything that the application's code throws
       thrown = BoroughException.unwrap(e);
     }
@@ -270,9 +276,9 @@ final class Replay<I, R> implements Flow {
   private static String describe(Throwable thrown) {
     StackTraceElement[] stack = thrown.getStackTrace();
     String text = thrown + (stack.length == 0 || thrown instanceof RejectedException ? "" : " at " + stack[0]);
-    for (int i = 2; i < stack.length; i++) {
+    for (int i = 3; i < stack.length; i++) {
       if (stack[i].getClassName().equals(Replay.class.getName()) && stack[i].getMethodName().equals("callMethod")) {
-        return text + ", called from " + stack[i - 1];
+        return text + ", called from " + stack[i - 2]; // the frame between them is the declaration's
       }
     }
     return text;
@@ -296,25 +302,25 @@ final class Replay<I, R> implements Flow {
   /** Takes the refusal that has left the method, or null when the method has returned. */
   private void end(HandlerException refusal) {
     if (refusal != null) {
-      failure = WorkflowFailure.of(refusal == lastRefusal ? lastRefused.name : null, refusal);
+      failure = Refusals.failureOf(refusal == lastRefusal ? lastRefused.name : null, refusal);
       return;
     }
     for (Call<?, ?> each : uncommitted) {
       if (!each.awaited && !each.hasLost && each.row.hasFailed()) {
-        failure = WorkflowFailure.of(each.row.name, each.row.failure.toException());
+        failure = Refusals.failureOf(each.row.name, Refusals.of(each.row.failure));
         return;
       }
     }
     returned = true;
     assert uncommitted.stream().noneMatch(each -> each.row.hasFailed() && !each.awaited && !each.hasLost)
         || broken("a method returns past a failure that it has not seen");
-    if (result != null && run.declaration.result != null) {
-      asStored("the result", run.declaration.result, result);
+    if (result != null && run.code.result() != null) {
+      asStored("the result", run.code.result(), result);
     }
   }
 
   /** Returns a value as it is read back, or blocks the run and returns null. */
-  private <T> T asStored(String what, WorkflowDeclaration.Stored<T> declared, T value) {
+  private <T> T asStored(String what, WorkflowCode.Stored<T> declared, T value) {
     try {
       Buffer json = declared.codec().encode(value);
       T read = declared.codec().decode(json);
@@ -336,8 +342,7 @@ final class Replay<I, R> implements Flow {
         .max(Comparator.comparingInt(row -> row.number)).orElse(null);
   }
 
-  @Override
-  public <S, T> UndoableStep<S, T> callTask(String name, Class<S> tasks, Function<S, Future<T>> function) {
+  public <S, T> Call<S, T> callTask(String name, Class<S> tasks, Function<S, Future<T>> function) {
     ServiceCall<T> call = record(name, tasks, function);
     if (!call.returnsFuture()) {
       throw new IllegalArgumentException("the function must return the future of its task's method as it is."
@@ -346,24 +351,20 @@ final class Replay<I, R> implements Flow {
     return call(name, Kind.TASK, tasks, null, call);
   }
 
-  @Override
-  public <S, T> UndoableStep<S, T> callBlockingTask(String name, Class<S> tasks, BlockingCall<S, T> function) {
+  public <S, T> Call<S, T> callBlockingTask(String name, Class<S> tasks, BlockingCall<S, T> function) {
     return call(name, Kind.TASK, tasks, null, record(name, tasks, ServiceCall.plain(function)));
   }
 
-  @Override
-  public <S> UndoableStep<S, Void> runBlockingTask(String name, Class<S> tasks, BlockingRun<S> function) {
+  public <S> Call<S, Void> runBlockingTask(String name, Class<S> tasks, BlockingRun<S> function) {
     return call(name, Kind.TASK, tasks, null, record(name, tasks, ServiceCall.plainVoid(function)));
   }
 
-  @Override
-  public <S, T> UndoableStep<S, T> call(String name, Class<S> service, String partition,
+  public <S, T> Call<S, T> call(String name, Class<S> service, String partition,
       Function<S, Future<T>> function) {
     return call(name, Kind.CALL, service, partition, record(name, service, function));
   }
 
-  @Override
-  public <C, T, W extends Workflow<C, T>> UndoableStep<W, T> child(String name, Class<W> workflow, String partition,
+  public <C, T, W extends Workflow<C, T>> Call<W, T> child(String name, Class<W> workflow, String partition,
       C input) {
     ServiceCall<Void> start = record(name, workflow, child -> child.start(input));
     return call(name, Kind.CHILD, workflow, partition, start.withResultOf(Workflow.class.getTypeParameters()[1]));
@@ -387,39 +388,36 @@ final class Replay<I, R> implements Flow {
     return step;
   }
 
-  @Override
-  public Step<Void> sleep(String name, Duration duration) {
+  public Wait<Void> sleep(String name, Duration duration) {
     return new Wait<>(meetWait(name, Kind.SLEEP, Objects.requireNonNull(duration, "duration")), row -> null);
   }
 
-  @Override
-  public <T> Step<T> signal(Signal<T> signal) {
+  public <T> Wait<T> signal(Signal<T> signal, Codec<T> codec) {
     return new Wait<>(meetWait(declaredName(signal), Kind.SIGNAL, null), row -> {
       if (row.signal == 0) {
         throw halt(CHANGED_CODE, row.name, row + " has ended by a timeout, which the method no longer has");
       }
-      return valueOf(row, signal);
+      return valueOf(row, codec);
     });
   }
 
-  @Override
-  public <T> Step<Optional<T>> signal(Signal<T> signal, Duration timeout) {
+  public <T> Wait<Optional<T>> signal(Signal<T> signal, Codec<T> codec, Duration timeout) {
     return new Wait<>(meetWait(declaredName(signal), Kind.SIGNAL, Objects.requireNonNull(timeout, "timeout")),
-        row -> row.signal == 0 ? Optional.empty() : Optional.of(valueOf(row, signal)));
+        row -> row.signal == 0 ? Optional.empty() : Optional.of(valueOf(row, codec)));
   }
 
   private String declaredName(Signal<?> signal) {
     requireOwnThread();
-    if (!run.declaration.signals.contains(signal)) {
+    if (!run.code.signals().containsKey(signal)) {
       throw halt(FAULTY_CODE, signal.name(), "the workflow's declaration lacks the signal " + signal.name()
           + ": add it to signals()");
     }
     return signal.name();
   }
 
-  private <T> T valueOf(StepRow row, Signal<T> signal) {
+  private <T> T valueOf(StepRow row, Codec<T> codec) {
     return outcomeOf(row, run.inbox.valueOf(row),
-        json -> signal.codec.decode(Objects.requireNonNull(json, "its signal is gone")));
+        json -> codec.decode(Objects.requireNonNull(json, "its signal is gone")));
   }
 
   private <T> T outcomeOf(StepRow row, Buffer json, Function<Buffer, T> decoder) {
@@ -440,55 +438,48 @@ final class Replay<I, R> implements Flow {
     return row;
   }
 
-  @Override
-  public void awaitAll(List<? extends Step<?>> steps) {
+  public void awaitAll(List<Begun> steps) {
     requireRunning();
-    steps.forEach(step -> ((Begun) step).isRead = true);
-    steps.forEach(step -> reach(rowOf(step)));
-    steps.forEach(step -> ((Begun) step).awaited = true);
-    steps.forEach(step -> ((Begun) step).isPassed = true);
-    steps.stream().map(Replay::rowOf).filter(row -> !row.hasFailed()).forEach(this::pass);
-    steps.stream().map(Replay::rowOf).filter(StepRow::hasFailed).findFirst().ifPresent(this::pass);
+    steps.forEach(step -> step.isRead = true);
+    steps.forEach(step -> reach(step.row));
+    steps.forEach(step -> step.awaited = true);
+    steps.forEach(step -> step.isPassed = true);
+    steps.stream().map(step -> step.row).filter(row -> !row.hasFailed()).forEach(this::pass);
+    steps.stream().map(step -> step.row).filter(StepRow::hasFailed).findFirst().ifPresent(this::pass);
   }
 
-  @Override
-  public <T extends Step<?>> T first(String name, List<T> steps) {
+  /** Returns the winner's index. */
+  public int first(String name, List<Begun> steps) {
     StepRow row = meet(name, Kind.FIRST, null, null, null);
-    List<Integer> rivals = steps.stream().map(step -> rowOf(step).number).toList();
+    List<Integer> rivals = steps.stream().map(step -> step.row.number).toList();
     if (isNew(row)) {
       if (steps.isEmpty()) {
         throw halt(FAULTY_CODE, row.name, row + " has no steps");
       }
-      steps.forEach(step -> requireNotLost(rowOf(step)));
+      steps.forEach(step -> requireNotLost(step.row));
       row.rivals = rivals;
     } else if (row.state == State.OPEN ? !Set.copyOf(rivals).equals(Set.copyOf(row.rivals))
         : row.winner != 0 && !rivals.contains(row.winner)) {
       throw halt(CHANGED_CODE, row.name, row + " has begun with other steps than the method gives it now");
     }
-    steps.forEach(step -> ((Begun) step).isLeft = false);
+    steps.forEach(step -> step.isLeft = false);
     reach(row);
-    steps.forEach(step -> ((Begun) step).endRace(rowOf(step).number == row.winner));
-    return steps.get(rivals.indexOf(row.winner));
+    steps.forEach(step -> step.endRace(step.row.number == row.winner));
+    return rivals.indexOf(row.winner);
   }
 
-  private static StepRow rowOf(Step<?> step) {
-    return ((Begun) step).row;
-  }
-
-  @Override
   @SuppressWarnings("unchecked") // its class is checked, and reading it back checks the rest
   public <N, T> T continueWith(N input) {
     requireRunning();
-    Class<?> type = run.declaration.input.type();
+    Class<?> type = run.code.input().type();
     if (!type.isInstance(input)) {
       throw halt(FAULTY_CODE, null, "the next input must be of " + type + ", and is "
           + (input == null ? "null" : "of " + input.getClass()));
     }
-    nextInput = asStored("the next input", run.declaration.input, (I) input);
+    nextInput = asStored("the next input", run.code.input(), (I) input);
     throw suspend();
   }
 
-  @Override
   public void commit(String name) {
     requireOwnThread();
     for (Call<?, ?> each : uncommitted) {
@@ -503,17 +494,14 @@ final class Replay<I, R> implements Flow {
     uncommitted.clear();
   }
 
-  @Override
   public Instant now() {
     return now;
   }
 
-  @Override
   public String id() {
     return run.row.id;
   }
 
-  @Override
   public int version() {
     return run.row.version;
   }
@@ -619,7 +607,7 @@ final class Replay<I, R> implements Flow {
     reach(row);
     if (row.hasFailed()) {
       lastRefused = row;
-      lastRefusal = row.failure.toException();
+      lastRefusal = Refusals.of(row.failure);
       throw lastRefusal;
     }
     assert row.state == State.SUCCEEDED || broken("the await of a step returns that is " + row.state);
@@ -680,7 +668,7 @@ final class Replay<I, R> implements Flow {
   }
 
   /** A step in this call of the method. */
-  abstract static class Begun {
+  public abstract static class Begun {
     final StepRow row;
     boolean awaited;
     boolean hasLost; // in first(), so its refusal does not fail the run
@@ -701,7 +689,7 @@ final class Replay<I, R> implements Flow {
   }
 
   /** A sleep, or a wait for a signal. */
-  final class Wait<T> extends Begun implements Step<T> {
+  public final class Wait<T> extends Begun {
     private final Function<StepRow, T> outcome;
 
     private Wait(StepRow row, Function<StepRow, T> outcome) {
@@ -712,7 +700,6 @@ final class Replay<I, R> implements Flow {
       }
     }
 
-    @Override
     public T await() {
       requireOwnThread();
       isRead = true;
@@ -723,7 +710,7 @@ final class Replay<I, R> implements Flow {
   }
 
   /** A task, a call or a child. */
-  final class Call<S, T> extends Begun implements UndoableStep<S, T> {
+  public final class Call<S, T> extends Begun {
     private final Class<S> type;
     private final ServiceCall<T> call;
     private final int awaitsBefore = awaits;
@@ -736,7 +723,6 @@ final class Replay<I, R> implements Flow {
       this.call = call;
     }
 
-    @Override
     public T await() {
       awaitEnd();
       return outcome();
@@ -759,8 +745,7 @@ final class Replay<I, R> implements Flow {
       return value;
     }
 
-    @Override
-    public UndoableStep<S, T> giveUpAfter(Duration limit) {
+    public void giveUpAfter(Duration limit) {
       requireOwnThread();
       if (row.kind != Kind.TASK) {
         throw halt(FAULTY_CODE, row.name, row + " cannot give up, since only a task can. Use first() with a sleep");
@@ -770,7 +755,6 @@ final class Replay<I, R> implements Flow {
         row.limit = limit;
       }
       requireUndoWithoutResult();
-      return this;
     }
 
     /** In an inferred run such an undo is skipped, and the task's effect stays. */
@@ -781,8 +765,7 @@ final class Replay<I, R> implements Flow {
       }
     }
 
-    @Override
-    public Step<T> undo(Undo<S, T> function) {
+    public void undo(Undo<S, T> function) {
       Objects.requireNonNull(function, "undo");
       if (row == undoing && row.state == State.GAVE_UP) {
         undoNeedsResult = true;
@@ -790,15 +773,14 @@ final class Replay<I, R> implements Flow {
       }
       undoTakesResult = true;
       requireUndoWithoutResult();
-      return nameUndo(target -> function.run(target, outcome()), row.state == State.SUCCEEDED);
+      nameUndo(target -> function.run(target, outcome()), row.state == State.SUCCEEDED);
     }
 
-    @Override
-    public Step<T> undo(BlockingRun<S> function) {
-      return nameUndo(Objects.requireNonNull(function, "undo"), row.state != State.REFUSED);
+    public void undo(BlockingRun<S> function) {
+      nameUndo(Objects.requireNonNull(function, "undo"), row.state != State.REFUSED);
     }
 
-    private Step<T> nameUndo(BlockingRun<S> function, boolean hasArguments) {
+    private void nameUndo(BlockingRun<S> function, boolean hasArguments) {
       requireOwnThread();
       if (hasUndo || awaits != awaitsBefore) {
         throw halt(FAULTY_CODE, row.name, "the undo of " + row + " must be named once, and before the next await");
@@ -820,7 +802,6 @@ final class Replay<I, R> implements Flow {
           undosOfBegun.put(row, () -> tryUndo(function));
         }
       }
-      return this;
     }
 
     /** Prefers the stored undo, unless a release has replaced its method, or can no longer make it. */

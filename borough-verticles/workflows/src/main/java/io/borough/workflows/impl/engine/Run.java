@@ -1,11 +1,15 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.engine;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.ServiceCall;
 import io.borough.TaskResult;
 import io.borough.error.HandlerException;
-import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.Flow;
+import io.borough.workflows.Step;
+import io.borough.workflows.WorkflowFailure;
+import io.borough.workflows.WorkflowState;
+import io.borough.workflows.WorkflowStatus;
 import io.borough.workflows.WorkflowStatus.OpenStep;
 import io.borough.workflows.impl.Blockage;
 import io.borough.workflows.impl.Inbox;
@@ -17,6 +21,7 @@ import io.borough.workflows.impl.StepRow;
 import io.borough.workflows.impl.StepRow.Kind;
 import io.borough.workflows.impl.StepRow.State;
 import io.borough.workflows.impl.StoredUndo;
+import io.borough.workflows.impl.engine.Replay.NewStep;
 import io.borough.workflows.impl.inferred.InferredRun;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -41,20 +46,20 @@ import java.util.function.Supplier;
  *
  * <p>Thread: one, without I/O and without a clock.
  */
-final class Run<I, R> implements ReplayedRun {
-  static final String INPUT = "input";
-  static final String RESULT = "result";
-  static final int MAX_VALUE_BYTES = 256 << 10; // of the input, and of the result
+public final class Run<I, R> implements ReplayedRun {
+  public static final String INPUT = "input";
+  public static final String RESULT = "result";
+  public static final int MAX_VALUE_BYTES = 256 << 10; // of the input, and of the result
 
   private static final int RUN_BYTES = 2_000; // of the heap, for the objects of a run and of its actor
   private static final int STEP_BYTES = 1_000; // likewise, with the step's names, digests and arguments
   private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
 
-  final WorkflowDeclaration<I, R> declaration;
-  final Supplier<I> input; // decodes a new object for each replay
-  final RunRow row;
-  final List<StepRow> steps = new ArrayList<>();
-  final Inbox inbox = new Inbox();
+  final WorkflowCode<I, R> code;
+  public final Supplier<I> input; // decodes a new object for each replay
+  public final RunRow row;
+  public final List<StepRow> steps = new ArrayList<>();
+  public final Inbox inbox = new Inbox();
   private final List<StepRow> stepsOfMethod = new ArrayList<>();
   private final List<StepRow> open = new ArrayList<>(); // the steps that need an outcome
   private Function<Class<?>, String> storedNames = tasks -> null;
@@ -63,18 +68,18 @@ final class Run<I, R> implements ReplayedRun {
   private Changes<I, R> changes = new Changes<>();
 
   /** What a turn has to write, besides the run's own row. */
-  static final class Changes<I, R> {
-    final Set<StepRow> rows = new LinkedHashSet<>();
+  public static final class Changes<I, R> {
+    public final Set<StepRow> rows = new LinkedHashSet<>();
     /** The steps whose task, message or timer is to be created. */
-    final List<NewStep> begun = new ArrayList<>();
+    public final List<NewStep> begun = new ArrayList<>();
     /** The steps that have ended without their task or timer, which is to be cancelled. */
-    final List<StepRow> abandoned = new ArrayList<>();
+    public final List<StepRow> abandoned = new ArrayList<>();
     final List<StepRow> cancelledChildren = new ArrayList<>();
-    boolean endsDeadline;
-    boolean reportsToParent;
-    Map<String, Long> unreadSignals = Map.of(); // of the round with which the run ends in this turn
-    R result;
-    I nextInput; // of the round that is to replace this one
+    public boolean endsDeadline;
+    public boolean reportsToParent;
+    public Map<String, Long> unreadSignals = Map.of(); // of the round with which the run ends in this turn
+    public R result;
+    public I nextInput; // of the round that is to replace this one
   }
 
   /**
@@ -82,11 +87,11 @@ final class Run<I, R> implements ReplayedRun {
    *
    * @param check throws when the turn could not begin a step
    */
-  record Moment(Instant now, long revision, Consumer<NewStep> check) {}
+  public record Moment(Instant now, long revision, Consumer<NewStep> check) {}
 
   /** Takes a stored run. The entries have its steps and signals by their keys, and perhaps others. */
-  Run(WorkflowDeclaration<I, R> declaration, Supplier<I> input, RunRow row, SortedMap<String, Buffer> entries) {
-    this.declaration = declaration;
+  public Run(WorkflowCode<I, R> code, Supplier<I> input, RunRow row, SortedMap<String, Buffer> entries) {
+    this.code = code;
     this.input = input;
     this.row = row;
     entries.forEach(inbox::load);
@@ -94,22 +99,22 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /** Returns the row of a new run. */
-  static RunRow rowOfNew(WorkflowDeclaration<?, ?> declaration, String id, Instant now) {
-    RunRow row = new RunRow(id, declaration.versions.get(declaration.versions.size() - 1), now);
+  public static RunRow rowOfNew(WorkflowCode<?, ?> code, String id, Instant now) {
+    RunRow row = new RunRow(id, code.versions().getLast(), now);
     row.named = true;
     row.level = RunRow.LEVEL_13;
     row.idsByPosition = true;
-    row.deadline = declaration.deadline == null ? null : after(now, declaration.deadline);
+    row.deadline = code.deadline() == null ? null : after(now, code.deadline());
     return row;
   }
 
   /** Returns a later time in whole milliseconds, as timers have them. */
-  static Instant after(Instant from, Duration wait) {
+  public static Instant after(Instant from, Duration wait) {
     Duration bounded = wait.isNegative() ? Duration.ZERO : wait.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT : wait;
     return from.plus(bounded).plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
   }
 
-  static HandlerException noRun() {
+  public static HandlerException noRun() {
     return new HandlerException(404, "NO_RUN", "the partition has no run: none was started, or it has been cleared");
   }
 
@@ -130,7 +135,7 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /** Sets what returns the stored name of an interface of tasks, or null if that is not known. */
-  Run<I, R> withStoredNames(Function<Class<?>, String> names) {
+  public Run<I, R> withStoredNames(Function<Class<?>, String> names) {
     storedNames = names;
     return this;
   }
@@ -146,7 +151,7 @@ final class Run<I, R> implements ReplayedRun {
     if (row.named) {
       return new NamedSteps(stepsOfMethod);
     } else if (inferred == null) {
-      inferred = new InferredRun(this, declaration.inferredCode(input));
+      inferred = new InferredRun(this, code.forInferredRun(input));
     }
     return inferred.newMatching();
   }
@@ -161,7 +166,7 @@ final class Run<I, R> implements ReplayedRun {
     return inbox;
   }
 
-  StepRow step(int number) {
+  public StepRow step(int number) {
     return steps.get(number - 1);
   }
 
@@ -170,7 +175,7 @@ final class Run<I, R> implements ReplayedRun {
     return stepsOfMethod;
   }
 
-  List<StepRow> open() {
+  public List<StepRow> open() {
     return open;
   }
 
@@ -188,7 +193,7 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /** Estimates the memory of the run. An outcome counts twice, because its step may also keep it decoded. */
-  long heapBytes() {
+  public long heapBytes() {
     long bytes = RUN_BYTES + inbox.waitingBytes() + (inferred == null ? 0 : inferred.heapBytes());
     for (StepRow step : steps) {
       bytes += STEP_BYTES + 2L * step.outcomeBytes + (step.undo == null ? 0 : step.undo.bytes())
@@ -212,12 +217,12 @@ final class Run<I, R> implements ReplayedRun {
     return row.failure != null;
   }
 
-  boolean hasCommitted() {
+  public boolean hasCommitted() {
     return steps.stream().anyMatch(step -> step.kind == Kind.COMMIT);
   }
 
   /** Returns whether the method has continued, and the next round has not begun. */
-  boolean isBetweenRounds() {
+  public boolean isBetweenRounds() {
     return row.state == WorkflowState.RUNNING && open.isEmpty();
   }
 
@@ -225,40 +230,40 @@ final class Run<I, R> implements ReplayedRun {
     return open.stream().allMatch(step -> step.detached);
   }
 
-  Buffer toBuffer() {
+  public Buffer toBuffer() {
     return row.toBuffer(open.stream().map(step -> step.name).toList());
   }
 
-  WorkflowStatus<R> status(R result) {
+  public WorkflowStatus<R> status(R result) {
     return new WorkflowStatus<>(row.number, row.id, row.version, row.state, result, row.failure, row.blockedBy,
         row.refusedSettlement, open.stream().map(step -> new OpenStep(step.name, step.began, step.until)).toList());
   }
 
   /** Returns the step that a callback is for, or null when the step is settled or the callback is another step's. */
-  StepRow awaiting(int number, long revision) {
+  public StepRow awaiting(int number, long revision) {
     StepRow step = number >= 1 && number <= steps.size() ? steps.get(number - 1) : null;
     return step != null && step.awaitsWork() && step.revision == revision ? step : null;
   }
 
   /** Takes the result of a task or a call, which is JSON. */
-  void succeeded(StepRow step, Buffer result, Instant now) {
+  public void succeeded(StepRow step, Buffer result, Instant now) {
     end(step, State.SUCCEEDED, now, step.undoes == 0 ? result : null, null);
   }
 
   /** Takes a refusal. The id is that of a task, or null for a call, which never has had an effect then. */
-  void refused(StepRow step, HandlerException refusal, String taskId, Instant now) {
+  public void refused(StepRow step, HandlerException refusal, String taskId, Instant now) {
     boolean uncertain = taskId != null
         && List.of(TaskResult.TOO_MANY_FAILURES, TaskResult.UNUSABLE_RESULT).contains(refusal.reason());
     step.taskId = uncertain ? taskId : step.taskId;
     if (uncertain) {
-      mayHaveHadEffect(step, WorkflowFailure.of(null, refusal), now);
+      mayHaveHadEffect(step, Refusals.failureOf(null, refusal), now);
     } else {
-      end(step, State.REFUSED, now, null, WorkflowFailure.of(null, refusal));
+      end(step, State.REFUSED, now, null, Refusals.failureOf(null, refusal));
     }
   }
 
   /** Takes the refusal of a child's start. A retried step has kept its failure, and its child may have run before. */
-  void startRefused(StepRow step, HandlerException refusal, Instant now) {
+  public void startRefused(StepRow step, HandlerException refusal, Instant now) {
     if (step.failure == null) {
       refused(step, refusal, null, now);
     } else {
@@ -277,7 +282,7 @@ final class Run<I, R> implements ReplayedRun {
 
   private void giveUp(StepRow step, String when, Instant now) {
     end(step, State.GAVE_UP, now, null,
-        WorkflowFailure.of(null, new HandlerException(504, Step.GAVE_UP, step + " has given up " + when)));
+        Refusals.failureOf(null, new HandlerException(504, Step.GAVE_UP, step + " has given up " + when)));
   }
 
   /** Keeps the first parts of a child's outcome. */
@@ -287,7 +292,7 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /** Takes the timer of a step. A turn's time is an estimate, and may lie just before the timer's. */
-  void timeIsUp(StepRow step, Instant now) {
+  public void timeIsUp(StepRow step, Instant now) {
     Instant ended = now.isBefore(step.until) ? step.until : now;
     if (step.mayGiveUp()) {
       abandon(step);
@@ -302,7 +307,7 @@ final class Run<I, R> implements ReplayedRun {
    *
    * @param lost the steps whose task or message is gone
    */
-  boolean checkedUp(List<StepRow> lost, Instant now) {
+  public boolean checkedUp(List<StepRow> lost, Instant now) {
     for (StepRow step : lost) {
       String why = switch (step.kind) {
         case TASK -> "its task was cancelled or replaced, or an import or a rewind has not brought it back";
@@ -315,7 +320,7 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /** Ends the waits whose timers are late or gone, and returns whether the run must advance. */
-  boolean catchUp(Instant now) {
+  public boolean catchUp(Instant now) {
     forEachOpen(open.stream().filter(step -> hasCome(step.until, now)).sorted(Comparator.comparing(step -> step.until))
         .toList(), step -> timeIsUp(step, now));
     return !changes.rows.isEmpty() || hasCome(row.deadline, now);
@@ -384,7 +389,7 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /** Takes a signal, and returns its number. */
-  int signal(String name, Buffer value) {
+  public int signal(String name, Buffer value) {
     if (hasStopped() || row.state.hasEnded()) {
       throw ended();
     }
@@ -397,7 +402,7 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /** Takes a cancellation, and returns whether it changes anything. */
-  boolean cancel(Instant now) {
+  public boolean cancel(Instant now) {
     if (row.state.hasEnded() && !row.cancelled) {
       throw ended();
     } else if (hasCommitted()) {
@@ -411,7 +416,7 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /** Stops the run at its deadline, which must not be void. */
-  void deadlinePassed(Instant now) {
+  public void deadlinePassed(Instant now) {
     stop(new WorkflowFailure(null, 504, "DEADLINE_PASSED", "the run has not ended by " + row.deadline, null), now);
   }
 
@@ -451,7 +456,7 @@ final class Run<I, R> implements ReplayedRun {
    * Adds the signals that end unread with this round to the row, and returns their counts. Those that wait pass to the
    * next round, if there is one. This needs no replay, since the method of a run that has stopped may fit it no longer.
    */
-  Map<String, Long> recordUnreadSignals() {
+  public Map<String, Long> recordUnreadSignals() {
     Map<String, Long> unread = row.ended != null ? inbox.waitingCounts() : new TreeMap<>();
     stepsOfMethod.stream().filter(step -> step.signal != 0 && row.unreadWaits.contains(step.number))
         .forEach(wait -> unread.merge(wait.givenName(), 1L, Long::sum));
@@ -482,29 +487,29 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /** Takes the payload of a settlement's timer. One that does not fit changes no step, and is shown in the status. */
-  void settle(Buffer payload, Instant now) {
+  public void settle(Buffer payload, Instant now) {
     String name = null;
     try {
-      Settlement.Order order = Settlement.read(payload);
+      SettledOutcome.Order order = SettledOutcome.read(payload);
       name = order.step();
-      Settlement outcome = order.outcome();
+      SettledOutcome outcome = order.outcome();
       StepRow step = outcome.stepAmong(open, name);
       if (step.revision != order.revision()) {
-        throw Settlement.invalid("the step " + name + " has the revision " + step.revision);
-      } else if (step.hasEffect() && step.undoes == 0 && outcome.result != null) {
-        requireReadable(step, outcome.result);
+        throw SettledOutcome.invalid("the step " + name + " has the revision " + step.revision);
+      } else if (step.hasEffect() && step.undoes == 0 && outcome.result() != null) {
+        requireReadable(step, outcome.result());
       }
       abandon(step);
       step.settled = true;
       row.refusedSettlement = null;
-      if (outcome.refusal != null) {
+      if (outcome.refusal() != null) {
         cancelChild(step);
-        refused(step, outcome.refusal, null, now);
+        refused(step, outcome.refusal(), null, now);
       } else {
-        succeeded(step, step.hasEffect() ? outcome.result : null, now);
+        succeeded(step, step.hasEffect() ? outcome.result() : null, now);
       }
     } catch (HandlerException refusal) {
-      row.refusedSettlement = WorkflowFailure.of(name, refusal);
+      row.refusedSettlement = Refusals.failureOf(name, refusal);
     }
   }
 
@@ -514,17 +519,17 @@ final class Run<I, R> implements ReplayedRun {
     if (call == null && row.named && hasStopped()) {
       return; // its undos do not need the method
     } else if (call == null) {
-      throw Settlement.invalid("the result cannot be checked, because the method does not reach " + step);
+      throw SettledOutcome.invalid("the result cannot be checked, because the method does not reach " + step);
     }
     try {
       call.readResult(result);
     } catch (RuntimeException e) { // whatever Jackson or a constructor throws
-      throw Settlement.invalid(step + " cannot have this result: " + e.getMessage());
+      throw SettledOutcome.invalid(step + " cannot have this result: " + e.getMessage());
     }
   }
 
   /** Does all that the run can do after an event, and returns the changes since the last call. */
-  Changes<I, R> advance(Moment at) {
+  public Changes<I, R> advance(Moment at) {
     if (row.ended == null) {
       proceed(at);
     }
@@ -536,7 +541,7 @@ final class Run<I, R> implements ReplayedRun {
    *
    * @throws HandlerException the cause, when the run stays blocked as it was. Nothing has changed then
    */
-  Changes<I, R> retry(Moment at) {
+  public Changes<I, R> retry(Moment at) {
     WorkflowFailure blockedBy = row.blockedBy;
     boolean hadStopped = hasStopped();
     proceed(at);
@@ -815,7 +820,7 @@ final class Run<I, R> implements ReplayedRun {
   }
 
   /** Returns why the code would block the run as it is, or else a {@link Blockage#isWarning warning}, or null. */
-  WorkflowFailure check() {
+  public WorkflowFailure check() {
     if (row.named && hasStopped()) {
       return NamedUndos.pending(this).stream().filter(step -> NamedUndos.callOf(this, step) == null).findFirst()
           .map(step -> Blockage.CHANGED_CODE.at(step.name, NamedUndos.missing(step).getMessage())).orElse(null);

@@ -1,4 +1,4 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.engine;
 
 import io.borough.Listing;
 import io.borough.OutboxMessage;
@@ -23,7 +23,7 @@ import java.util.Optional;
  *
  * <p>Thread: the actor's context.
  */
-final class Checkup {
+public final class Checkup {
   private static final Duration AFTER_TIMER = Duration.ofSeconds(1);
   private static final Duration EARLY = AFTER_TIMER; // by less than this, so that it still follows a step's timer
   private static final Duration OVERDUE = Duration.ofMinutes(1);
@@ -39,7 +39,7 @@ final class Checkup {
    * time is known if the run has had nothing but work. It must be new, because an event also brings back a timer that
    * somebody has cancelled.
    */
-  static boolean keepsFirstTimer(Run<?, ?> run, Instant now, Duration delay) {
+  public static boolean keepsFirstTimer(Run<?, ?> run, Instant now, Duration delay) {
     Instant started = run.row.started;
     return run.row.named && isJustBefore(started, now)
         && isJustBefore(started.plusMillis(FIRST_PAUSE_MS), now.plus(delay))
@@ -56,7 +56,7 @@ final class Checkup {
    *
    * @param hasLooked whether a checkup ends in this turn, which may have come early
    */
-  static Duration delay(Run<?, ?> run, Instant now, boolean hasLooked) {
+  public static Duration delay(Run<?, ?> run, Instant now, boolean hasLooked) {
     if (run.isBetweenRounds()) {
       return Duration.ZERO;
     }
@@ -97,7 +97,7 @@ final class Checkup {
   }
 
   /** Returns the steps that should have a task, a message or a child. */
-  static List<StepRow> working(Run<?, ?> run) {
+  public static List<StepRow> working(Run<?, ?> run) {
     return run.open().stream().filter(Checkup::isWorking).toList();
   }
 
@@ -111,7 +111,7 @@ final class Checkup {
    * @param turn keeps the steps from ending meanwhile
    * @param written the run's value in that turn. The lists lack the work of earlier turns until the store has it too
    */
-  static Future<List<StepRow>> lostSteps(Run<?, ?> run, ReadTurn turn, Buffer written) {
+  public static Future<List<StepRow>> lostSteps(Run<?, ?> run, ReadTurn turn, Buffer written) {
     List<StepRow> lost = new ArrayList<>(working(run));
     if (lost.isEmpty()) {
       return Future.succeededFuture(lost);
@@ -165,7 +165,7 @@ final class Checkup {
   }
 
   /** Returns whether a run is overdue although no timer is due, so that not even a checkup comes. */
-  static Future<Boolean> hasLostTimers(Run<?, ?> run, ReadTurn read) {
+  public static Future<Boolean> hasLostTimers(Run<?, ?> run, ReadTurn read) {
     if (nextTimer(run).filter(time -> time.plus(OVERDUE).isBefore(read.now())).isEmpty()) {
       return Future.succeededFuture(false);
     }

@@ -1,6 +1,7 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.engine;
 
 import io.borough.ServiceCall;
+import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.impl.Blockage;
 import io.borough.workflows.impl.StepRow;
 import io.borough.workflows.impl.StoredUndo;

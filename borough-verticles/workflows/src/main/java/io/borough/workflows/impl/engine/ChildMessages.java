@@ -1,15 +1,17 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.engine;
 
 import io.borough.OutgoingMessage;
 import io.borough.Payload;
 import io.borough.ServiceCall;
 import io.borough.Turn;
-import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.Workflow;
+import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.impl.Arguments;
 import io.borough.workflows.impl.RecordJson;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.RunRow.Parent;
 import io.borough.workflows.impl.StepRow;
+import io.borough.workflows.impl.engine.Replay.NewStep;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.Base64;
@@ -21,7 +23,7 @@ import java.util.Base64;
  *
  * <p>Thread: that of the turn.
  */
-final class ChildMessages {
+public final class ChildMessages {
   /**
    * On {@code start}: the number and the revision of the parent's step, and a digest of its cause. Unless the parent
    * keeps the keys of level 13, one of the next two words follows, which says what the child's id follows from.
@@ -48,25 +50,25 @@ final class ChildMessages {
    * Returns what a child's id follows from, or null unless the turn starts a child. The message's own id would differ
    * with the bytes of the input, such as the order of a set.
    */
-  static String causeOfChild(Turn turn) {
+  public static String causeOfChild(Turn turn) {
     String step = header(turn, PARENT);
     return step == null ? null : step.split(" ")[2];
   }
 
   /** Returns whether the turn starts a child whose id does not depend on its partition. */
-  static boolean startsChildByName(Turn turn) {
+  public static boolean startsChildByName(Turn turn) {
     String step = header(turn, PARENT);
     return step != null && step.endsWith(" " + BY_NAME);
   }
 
   /** Returns whether the turn starts a child of a run that keeps the keys of level 13, as that child must too. */
-  static boolean startsChildOfLevel13(Turn turn) {
+  public static boolean startsChildOfLevel13(Turn turn) {
     String step = header(turn, PARENT);
     return step != null && step.split(" ").length == 3;
   }
 
   /** Returns the step whose start of a child runs a turn, or null. */
-  static Parent parentOf(Turn turn) {
+  public static Parent parentOf(Turn turn) {
     String step = header(turn, PARENT);
     return step == null ? null
         : new Parent(turn.sender(), Integer.parseInt(step.split(" ")[0]), Long.parseLong(step.split(" ")[1]));
@@ -77,16 +79,16 @@ final class ChildMessages {
     stepEnded(0, 0).checkQuestion(turn, partition);
   }
 
-  static void cancel(Turn turn, StepRow child) {
+  public static void cancel(Turn turn, StepRow child) {
     send(turn, child.partition, stepEnded(child.number, child.revision), CANCEL, "true");
   }
 
-  static boolean isCancellation(Turn turn) {
+  public static boolean isCancellation(Turn turn) {
     return header(turn, CANCEL) != null;
   }
 
   /** Sends a child's failure, or else its result. A result may be larger than a message, so it travels in parts. */
-  static void report(Turn turn, RunRow child, Buffer result) {
+  public static void report(Turn turn, RunRow child, Buffer result) {
     Buffer outcome = new RecordJson(result).with("id", child.id).with("failure", child.failure).toBuffer();
     String text = Base64.getEncoder().encodeToString(outcome.getBytes());
     for (int from = 0; from < text.length(); from += PART_CHARACTERS) {
@@ -95,12 +97,12 @@ final class ChildMessages {
     }
   }
 
-  static boolean isReport(Turn turn) {
+  public static boolean isReport(Turn turn) {
     return header(turn, REPORT) != null;
   }
 
   /** Takes a part of a child's outcome. If a rewind has removed the parts before it, the checkup finds the loss. */
-  static void takeReport(Turn turn, Run<?, ?> parent, StepRow step, Instant now) {
+  public static void takeReport(Turn turn, Run<?, ?> parent, StepRow step, Instant now) {
     String[] fields = header(turn, REPORT).split(" ");
     int offset = Integer.parseInt(fields[0]);
     String before = offset == 0 || step.report == null ? "" : step.report;
@@ -117,7 +119,7 @@ final class ChildMessages {
     if (failure == null) {
       parent.succeeded(step, outcome.result(), now);
     } else {
-      parent.refused(step, failure.toException(), null, now);
+      parent.refused(step, Refusals.of(failure), null, now);
     }
   }
 

@@ -1,42 +1,44 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.engine;
 
 import io.borough.Payload;
 import io.borough.ServiceCall;
 import io.borough.error.HandlerException;
-import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.WorkflowFailure;
+import io.borough.workflows.WorkflowState;
 import io.borough.workflows.impl.RecordJson;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
 import io.borough.workflows.impl.StepRow.Kind;
 import io.borough.workflows.impl.StepRow.State;
+import io.borough.workflows.impl.engine.Replay.NewStep;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What an operator does to a whole run. A timer brings the order to the run, as it brings a {@link Settlement}. */
-enum RunAction {
+/** What an operator does to a whole run. A timer brings the order to the run, as it brings a settlement. */
+public enum RunAction {
   RETRY, RESTART, TERMINATE;
 
   private static final String TERMINATED = "TERMINATED";
 
   /** Returns the id of the order's timer. */
-  String timer() {
-    return Settlement.TIMERS + name().toLowerCase(Locale.ROOT);
+  public String timer() {
+    return SettledOutcome.TIMERS + name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns the payload of that timer. */
-  Payload orderFor(RunRow run) {
+  public Payload orderFor(RunRow run) {
     return Payload.of(new RecordJson(null).with("run", run.id).toBuffer().toString());
   }
 
   /** Returns the action that a timer orders, or null. */
-  static RunAction ofTimer(String id) {
+  public static RunAction ofTimer(String id) {
     return Stream.of(values()).filter(action -> action.timer().equals(id)).findFirst().orElse(null);
   }
 
   /** Returns whether a run's stored refusal, which may be null or another order's, can be one of this action. */
-  boolean mayBeRefusedBy(WorkflowFailure refusal) {
+  public boolean mayBeRefusedBy(WorkflowFailure refusal) {
     return refusal != null && switch (refusal.reason()) {
       case "NOT_RETRYABLE" -> this == RETRY;
       case "NOT_RESTARTABLE" -> this == RESTART;
@@ -47,7 +49,7 @@ enum RunAction {
   }
 
   /** Takes an order and returns true, or shows its refusal in the status. The caller begins a restart's round. */
-  boolean take(Run<?, ?> run, Buffer order, Run.Moment at) {
+  public boolean take(Run<?, ?> run, Buffer order, Run.Moment at) {
     try {
       String id = runOf(order);
       if (this == RESTART ? !run.row.id.equals(id) : !RunRow.areRoundsOfOneRun(run.row.id, id)) {
@@ -61,7 +63,7 @@ enum RunAction {
       run.row.refusedSettlement = null;
       return true;
     } catch (HandlerException refusal) {
-      run.row.refusedSettlement = WorkflowFailure.of(null, refusal);
+      run.row.refusedSettlement = Refusals.failureOf(null, refusal);
       return false;
     }
   }
@@ -70,7 +72,7 @@ enum RunAction {
     try {
       return RecordJson.read(order).required("run");
     } catch (RuntimeException e) { // also for a field of another type
-      throw Settlement.invalid("the order cannot be read: " + e.getMessage());
+      throw SettledOutcome.invalid("the order cannot be read: " + e.getMessage());
     }
   }
 
@@ -138,7 +140,7 @@ enum RunAction {
     if (!run.row.state.hasEnded()) {
       WorkflowFailure cause = run.row.blockedBy != null ? run.row.blockedBy : run.row.failure;
       String after = cause == null ? "" : " after " + cause.reason() + ": " + cause.message();
-      run.terminate(WorkflowFailure.of(null,
+      run.terminate(Refusals.failureOf(null,
           new HandlerException(409, TERMINATED, "an operator has terminated the run" + after)), at.now());
     } else if (!isTermination(run.row.failure)) {
       throw run.ended();

@@ -1,15 +1,16 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.engine;
 
 import io.borough.Turn;
-import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.Workflow;
 import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.StepRow;
 import io.borough.workflows.impl.StepRow.Kind;
+import io.borough.workflows.impl.engine.Replay.NewStep;
 import io.vertx.core.Future;
 import java.util.function.Consumer;
 
 /** Creates and cancels the tasks, messages and timers of steps. Thread: that of the turn. */
-final class StepWork {
+public final class StepWork {
   private static final String TIMERS = "step:";
 
   /** Names {@link Workflow#stepEnded} for callbacks, which need an interface without type parameters. */
@@ -20,7 +21,7 @@ final class StepWork {
   private StepWork() {}
 
   /** Throws when the turn could not begin a step. */
-  static void check(Turn turn, NewStep step) {
+  public static void check(Turn turn, NewStep step) {
     if (step.row().kind == Kind.TASK) {
       step.call().checkTask(turn);
     } else if (step.row().hasEffect()) {
@@ -31,7 +32,7 @@ final class StepWork {
     }
   }
 
-  static void write(Turn turn, RunRow run, Run.Changes<?, ?> changes) {
+  public static void write(Turn turn, RunRow run, Run.Changes<?, ?> changes) {
     for (StepRow step : changes.abandoned) {
       if (step.kind == Kind.TASK) {
         turn.cancelTask(step.name);

@@ -1,8 +1,9 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.engine;
 
 import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.ScanOptions;
+import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.impl.Blockage;
 import io.borough.workflows.impl.Inbox;
 import io.borough.workflows.impl.RunRow;
@@ -25,20 +26,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Reads the entries of a run, by their keys, from its partition or from an export. Thread: any. */
-final class SavedRuns {
+public final class SavedRuns {
   private static final String INPUT_KEY = ":" + Run.INPUT;
   private static final String AFTER_STEPS = StepRow.KEYS + ":"; // the character after the digits
 
   private SavedRuns() {}
 
   /** Reads one snapshot of a partition. */
-  static Future<SortedMap<String, Buffer>> read(Partition partition) {
+  public static Future<SortedMap<String, Buffer>> read(Partition partition) {
     SortedMap<String, Buffer> entries = new TreeMap<>();
     ScanOptions range = new ScanOptions().setGte(Buffer.buffer(INPUT_KEY)).setLt(Buffer.buffer(AFTER_STEPS));
     return collect(partition.scan(range), entries).map(entries);
   }
 
-  static Future<Void> collect(ReadStream<Entry> scan, SortedMap<String, Buffer> entries) {
+  public static Future<Void> collect(ReadStream<Entry> scan, SortedMap<String, Buffer> entries) {
     Promise<Void> read = Promise.promise();
     scan.exceptionHandler(read::tryFail).endHandler(read::tryComplete)
         .handler(entry -> keep(entry.key(), entry.value(), entries));
@@ -46,7 +47,7 @@ final class SavedRuns {
   }
 
   /** Reads a file that {@code borough export} has written. Throws {@link IllegalArgumentException} for any other. */
-  static SortedMap<String, Buffer> read(Path export) throws IOException {
+  public static SortedMap<String, Buffer> read(Path export) throws IOException {
     SortedMap<String, Buffer> entries = new TreeMap<>();
     List<String> lines = textOf(Files.readAllBytes(export)).lines().toList();
     long count = 0; // of the lines that are not blank
@@ -98,7 +99,7 @@ final class SavedRuns {
     }
   }
 
-  static List<StepRow> stepsIn(SortedMap<String, Buffer> entries) {
+  public static List<StepRow> stepsIn(SortedMap<String, Buffer> entries) {
     List<StepRow> steps = new ArrayList<>();
     entries.subMap(StepRow.KEYS, AFTER_STEPS).forEach((key, value) -> {
       int number = steps.size() + 1;
@@ -111,13 +112,13 @@ final class SavedRuns {
   }
 
   /** Returns what {@link Run#check} finds for the run that some entries hold. */
-  static <I, R> WorkflowFailure check(WorkflowDeclaration<I, R> declaration, Map<Class<?>, String> storedNames,
+  public static <I, R> WorkflowFailure check(WorkflowCode<I, R> code, Map<Class<?>, String> storedNames,
       SortedMap<String, Buffer> entries) {
     Run<I, R> run;
     try {
       RunRow row = RunRow.read(entries.get(RunRow.KEY));
       Buffer input = Objects.requireNonNull(entries.get(INPUT_KEY), "it lacks its input");
-      run = new Run<>(declaration, () -> declaration.input.codec().decode(input), row, entries);
+      run = new Run<>(code, () -> code.input().codec().decode(input), row, entries);
     } catch (RuntimeException e) { // also for a field of another type
       return Blockage.UNREADABLE_STATE.at(null, "the run cannot be read: " + e.getMessage());
     }

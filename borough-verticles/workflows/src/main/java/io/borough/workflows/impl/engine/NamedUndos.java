@@ -1,4 +1,4 @@
-package io.borough.workflows;
+package io.borough.workflows.impl.engine;
 
 import io.borough.ServiceCall;
 import io.borough.error.HandlerException;
@@ -34,7 +34,7 @@ final class NamedUndos {
    */
   static ServiceCall<?> callOf(Run<?, ?> run, StepRow step) {
     if (step.service == null && step.undoService != null) {
-      step.service = load(step.undoService, run.declaration.method.getClass().getClassLoader());
+      step.service = load(step.undoService, run.code.loader());
     }
     ServiceCall<?> call = storedCall(run, step);
     if (call != null) {
