@@ -349,21 +349,6 @@ public interface Borough {
   Future<Payload> request(String partition, Payload request, RequestOptions options);
 
   /**
-   * Sets a function that answers requests on this node, for handlers that need no verticle.
-   *
-   * <p>The function is called on an event loop and must not block it; it answers as {@link
-   * RequestVerticle#handle(Request)} does. It counts as one handler instance beside those of {@link #deploy}. A new
-   * function replaces the previous one.
-   *
-   * @param handler the function; null to remove it
-   * @return this
-   * @deprecated Deploy a {@link RequestVerticle} by {@code vertx.deployVerticle}, or by {@link #deploy} on a node that
-   *     has a Vert.x of its own.
-   */
-  @Deprecated
-  Borough requestHandler(Function<Request, Future<Payload>> handler);
-
-  /**
    * Deploys verticles that answer requests on this node, for a node that has a Vert.x of its own or shares one with
    * other nodes. Otherwise use {@code vertx.deployVerticle}. {@link Vertx#undeploy(String)} undeploys them.
    *

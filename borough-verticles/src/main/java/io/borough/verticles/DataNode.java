@@ -7,7 +7,6 @@ import io.borough.Invocation;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
-import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.ServiceActor;
 import io.borough.Task;
@@ -405,13 +404,6 @@ final class DataNode extends AbstractNode {
   @Override
   public String nodeId() {
     return Objects.toString(nodeId, null);
-  }
-
-  @Override
-  @Deprecated
-  public Borough requestHandler(Function<Request, Future<Payload>> handler) {
-    handlers.setFunction(handler);
-    return this;
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.borough.verticles;
 import io.borough.Borough;
 import io.borough.Partition;
 import io.borough.Payload;
+import io.borough.Request;
+import io.borough.RequestVerticle;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
 import io.borough.Value;
@@ -13,6 +15,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.verticles.bus.HazelcastLibrary;
 import io.borough.verticles.io.DurableFiles;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -57,10 +60,16 @@ public final class TrainingRun {
     }
   }
 
+  private static final class Echo extends RequestVerticle {
+    @Override
+    protected Future<Payload> handle(Request request) {
+      return Future.succeededFuture(request.payload());
+    }
+  }
+
   private TrainingRun() {}
 
   /** Returns when the nodes have stopped, and their folder is deleted. Takes no arguments. */
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   public static void main(String... arguments) throws IOException, InterruptedException {
     if (arguments.length > 0) {
       throw new IllegalArgumentException("a training run takes no arguments");
@@ -68,9 +77,9 @@ public final class TrainingRun {
     Path folder = Files.createTempDirectory("borough-archive-");
     try {
       Borough borough = Borough.create(options(folder.resolve("founder")).setHttpPort(0));
-      borough.requestHandler(request -> Future.succeededFuture(request.payload()));
       try {
-        borough.start(() -> borough.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions()))
+        borough.start(() -> Future.all(borough.deploy(Echo::new, new DeploymentOptions()),
+                borough.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions())))
             .compose(started -> exercise(borough)).await();
         NodeInfo founder = borough.ring().await().nodes().get(0);
         putByHttp(founder);

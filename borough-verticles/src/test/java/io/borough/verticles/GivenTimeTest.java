@@ -11,6 +11,7 @@ import io.borough.impl.node.ClientNode;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
@@ -73,7 +74,6 @@ class GivenTimeTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aDayOfTheLogExpiresValuesAndFiresTimersButEndsNoRequest() {
     Promise<Instant> fired = Promise.promise();
     node.turns("cart", turn -> {
@@ -86,10 +86,10 @@ class GivenTimeTest {
     });
     Promise<Void> handling = Promise.promise();
     Promise<Payload> reply = Promise.promise();
-    node.requestHandler(request -> {
+    await(FunctionHandler.deploy(node, request -> {
       handling.tryComplete();
       return reply.future();
-    });
+    }));
     Partition values = client.partition("values");
     await(values.put(KEY, KEY, Duration.ofHours(1)));
     assertThat(await(values.get(KEY))).isEqualTo(KEY);

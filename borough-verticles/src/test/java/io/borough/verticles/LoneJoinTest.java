@@ -18,6 +18,7 @@ import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.Transport;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.Futures;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
@@ -207,7 +208,6 @@ class LoneJoinTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void afterAFailureTheNodeIsAsItWasAndNoWriteIsLost(Vertx vertx) {
     List<String> other = addressOf(started(Borough.create(options("other").setClusterName("other"))));
     Borough lone = started(Borough.create(vertx, options("kept")));
@@ -226,10 +226,10 @@ class LoneJoinTest {
     // The stop waits for this request, which writes after the first check has found nothing.
     Promise<Void> called = Promise.promise();
     Promise<Void> stopping = Promise.promise();
-    lone.requestHandler(request -> {
+    await(FunctionHandler.deploy(lone, request -> {
       called.complete();
       return stopping.future().compose(now -> request.partition().put(KEY, KEY)).mapEmpty();
-    });
+    }));
     Future<Payload> written = lone.request("p", Payload.of("?"));
     await(called.future());
     Future<Void> overtaken = lone.join(other);

@@ -21,6 +21,7 @@ import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Deploy;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
@@ -61,13 +62,12 @@ class OwnPartitionsTest {
   }
 
   @Deploy
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static Future<?> deploy(Borough node) {
     node.schedule("nightly", Cron.parse("0 3 * * *", ZoneOffset.UTC), new TaskOptions(),
         task -> Future.succeededFuture());
     node.turns(".shared/inspected/*", turn -> Future.succeededFuture(Payload.of("on purpose")));
-    node.requestHandler(request -> Future.succeededFuture(Payload.of("handler")));
-    return node.deployActor("*", Anything::new, new ActorOptions().setVersion(1));
+    return Future.all(FunctionHandler.deploy(node, request -> Future.succeededFuture(Payload.of("handler"))),
+        node.deployActor("*", Anything::new, new ActorOptions().setVersion(1)));
   }
 
   @BeforeEach

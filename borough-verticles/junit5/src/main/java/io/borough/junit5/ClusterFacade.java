@@ -23,8 +23,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
  */
 final class ClusterFacade implements InvocationHandler {
   private static final Set<String> DEPLOYING =
-      Set.of("deploy", "deployActor", "deployService", "requestHandler", "turns", "task", "tasks", "schedule",
-          "scheduleBlocking", "interceptIncoming", "interceptOutgoing");
+      Set.of("deploy", "deployActor", "deployService", "turns", "task", "tasks", "schedule", "scheduleBlocking",
+          "interceptIncoming", "interceptOutgoing");
   private static final Set<String> LIFECYCLE = Set.of("start", "stop", "join", "leave");
 
   private final Borough client;

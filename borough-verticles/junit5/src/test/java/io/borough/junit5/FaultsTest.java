@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.Borough;
 import io.borough.Partition;
 import io.borough.Payload;
+import io.borough.Request;
+import io.borough.RequestVerticle;
 import io.borough.ScanOptions;
 import io.borough.View;
 import io.borough.ViewPage;
@@ -17,6 +19,7 @@ import io.borough.info.RingInfo;
 import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
 import io.borough.options.RequestOptions;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -96,13 +99,15 @@ class FaultsTest {
 
   /** A node that stopped gracefully would wait for this request, and its reply would arrive. */
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aCrashFinishesNoRequest() {
     Promise<Void> begun = Promise.promise();
-    borough.requestHandler(request -> {
-      begun.complete();
-      return ticks(40).map(Payload.of("finished"));
-    });
+    borough.deploy(() -> new RequestVerticle() {
+      @Override
+      protected Future<Payload> handle(Request request) {
+        begun.complete();
+        return ticks(40).map(Payload.of("finished"));
+      }
+    }, new DeploymentOptions()).await();
     Future<Payload> open = borough.request("slow", Payload.of(null), new RequestOptions().setTimeoutMs(60_000));
     begun.future().await();
 

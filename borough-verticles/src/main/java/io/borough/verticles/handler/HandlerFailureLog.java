@@ -51,7 +51,7 @@ final class HandlerFailureLog implements MetricSource {
       traffic.failed(request.partition(), ErrorCode.HANDLER_FAILED);
     }
     CalledMethod failing =
-        new CalledMethod(traffic.patternOf(request.partition()), request.instance().className(), CalledMethod.HANDLER);
+        new CalledMethod(traffic.patternOf(request.partition()), request.instance().name(), CalledMethod.HANDLER);
     lastFailures.add(failing, request.partition(), cause, request.beganNanos(), clock.wallMs());
     long omitted = failureLines.tryAcquire();
     if (omitted == LogLimiter.NO_LINE) {

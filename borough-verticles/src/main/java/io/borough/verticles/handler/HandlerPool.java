@@ -24,8 +24,6 @@ import java.util.stream.Stream;
 
 /** Handlers that share requests: those of one pattern, or a node's handlers without a pattern. Thread: any. */
 public final class HandlerPool {
-  /** Begins the name of the handler function's instance. */
-  static final String FUNCTION = "requestHandler ";
   /** A handler's reserve is this part of its limit. */
   private static final int RESERVE_SHARE = 64;
 
@@ -34,7 +32,6 @@ public final class HandlerPool {
   private final Ticker ticker;
   private final ReplyForecast replies;
 
-  private volatile Function<Request, Future<Payload>> function;
   private HandlerPool standIns; // null until it is asked for; guarded by this
 
   /** Creates a pool without handlers. */
@@ -47,19 +44,10 @@ public final class HandlerPool {
     this.replies = replies;
   }
 
-  /** Sets the handler function, a handler that is not a verticle; null for none. */
-  public void setFunction(Function<Request, Future<Payload>> handler) {
-    function = handler;
-  }
-
-  Function<Request, Future<Payload>> function() {
-    return function;
-  }
-
   /**
    * Creates a handler without open requests, which is yet to be added.
    *
-   * @param name its name in the log
+   * @param name the name of its class
    * @param takesRequests false while the handler starts, and while it finishes its last requests
    */
   Instance newInstance(String name, Context context, Function<Request, Future<Payload>> handler, RequestLimit limit,
@@ -117,18 +105,11 @@ public final class HandlerPool {
    * @param pattern empty for the handlers without one
    */
   public Stream<HandlerFigures> figures(String pattern) {
-    Function<Request, Future<Payload>> present = function;
     Map<String, HandlerFigures> byClass = new TreeMap<>();
     for (Instance each : instances) {
-      String className = each.className();
-      if (!className.isEmpty() || each.handler == present) { // only the next request replaces the function's instance
-        byClass.merge(className,
-            new HandlerFigures(pattern, className, 1, each.open(), each.requests.sum(), each.failures.sum()),
-            HandlerFigures::plus);
-      }
-    }
-    if (present != null) {
-      byClass.putIfAbsent("", new HandlerFigures(pattern, "", 1, 0, 0, 0));
+      byClass.merge(each.name,
+          new HandlerFigures(pattern, each.name, 1, each.open(), each.requests.sum(), each.failures.sum()),
+          HandlerFigures::plus);
     }
     return byClass.values().stream();
   }
@@ -227,6 +208,7 @@ public final class HandlerPool {
       CallerContext.run(context, task);
     }
 
+    /** Returns the name of the handler's class. */
     String name() {
       return name;
     }
@@ -243,11 +225,6 @@ public final class HandlerPool {
     /** Returns whether the handler is stopped without a wait for its open requests, which may still be answered. */
     boolean isStoppedFirst() {
       return stoppedFirst;
-    }
-
-    /** Returns the name of the handler's class, which is empty for the handler function. */
-    String className() {
-      return name.startsWith(FUNCTION) ? "" : name;
     }
 
     InstanceStreams streams() {

@@ -37,17 +37,14 @@ import io.borough.verticles.admission.CallScheduler;
 import io.borough.verticles.admission.ReceivedCall;
 import io.borough.verticles.admission.Refusals;
 import io.borough.verticles.admission.ReplyForecast;
-import io.borough.verticles.admission.RequestLimit;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Passes requests to a node's handlers: each goes to the freest handler, and its reply or failure to the caller. The
@@ -72,21 +69,11 @@ final class HandlerRunner {
   private final OpenRequests requests;
   private final KeptStreams kept;
   private final HandlerFailureLog failureLog;
-  private final RequestLimit limit;
-  private final Supplier<Context> functionContext;
   private final SendRuns runs = new SendRuns();
-  private Function<Request, Future<Payload>> function; // the function of functionInstance
-  private HandlerPool.Instance functionInstance;
 
-  /**
-   * Creates a runner without open requests.
-   *
-   * @param limit of the handler function's requests
-   * @param functionContext creates the context of the handler function
-   */
+  /** Creates a runner without open requests. */
   HandlerRunner(ClusterClient cluster, Callers callers, Membership membership, ByteBudget budget, NodeId nodeId,
-      HandlerPool handlers, OpenRequests requests, KeptStreams kept, HandlerFailureLog failureLog,
-      RequestLimit limit, Supplier<Context> functionContext) {
+      HandlerPool handlers, OpenRequests requests, KeptStreams kept, HandlerFailureLog failureLog) {
     this.cluster = cluster;
     this.callers = callers;
     this.membership = membership;
@@ -98,13 +85,10 @@ final class HandlerRunner {
     this.requests = requests;
     this.kept = kept;
     this.failureLog = failureLog;
-    this.limit = limit;
-    this.functionContext = functionContext;
   }
 
   /** Passes a request to a handler, or fails it with an error that says that nothing happened. */
   void take(Inbound<HandlerRequest> inbound, LeaderHint leader) {
-    setFunctionInstance(handlers.function());
     if (handlers.isEmpty()) {
       inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no handler for partition \""
           + inbound.message().partition() + "\"; " + membership.describePatterns()));
@@ -154,27 +138,10 @@ final class HandlerRunner {
     }
   }
 
-  /** Removes the handler function from the pool, and ends what is still open. */
+  /** Ends what is still open. */
   void stop() {
-    setFunctionInstance(null);
     kept.stop();
     requests.stop();
-  }
-
-  private void setFunctionInstance(Function<Request, Future<Payload>> next) {
-    if (next == function) {
-      return;
-    }
-    if (functionInstance != null) {
-      handlers.remove(functionInstance);
-    }
-    function = next;
-    functionInstance = null;
-    if (next != null) {
-      functionInstance = handlers.newInstance(
-          HandlerPool.FUNCTION + next.getClass().getName(), functionContext.get(), next, limit, () -> true);
-      handlers.add(functionInstance);
-    }
   }
 
   /** A request that has reached its handler's context, until its call begins. Thread: that context. */

@@ -89,9 +89,8 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
    * Creates the dispatcher for one run of the node, whose messenger is open.
    *
    * @param arcs returns the arc that this node's replica of a shard holds, or null when that is not known
-   * @param limit of the requests of the handler function, of each function that takes turns, and of those that wait
-   *     for handlers at the start
-   * @param functionContext creates a context for the handler function, and one for each function that takes turns
+   * @param limit of the requests of each function that takes turns, and of those that wait for handlers at the start
+   * @param functionContext creates a context for each function that takes turns
    */
   public RequestDispatcherVerticle(HandlerHost host, Membership membership, RoutingTable routes,
       Function<ShardId, Arc> arcs, NodeId nodeId, HandlerPool handlers, DeploymentRegistry registry,
@@ -119,7 +118,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     OpenRequests requests = new OpenRequests(vertx, failureLog, ticker);
     gate = new RequestGate(vertx, ticker, requests, routes);
     handlerRunner = new HandlerRunner(host.cluster(), host.callers(), membership, host.budget().get(), nodeId,
-        handlers, requests, new KeptStreams(context, routes, failureLog), failureLog, limit, functionContext);
+        handlers, requests, new KeptStreams(context, routes, failureLog), failureLog);
     routes.onLeader(leader -> registry.leadershipChanged(leader.shard()));
     routes.onLeadershipLost(registry::leadershipChanged);
     registry.setFunctionRunners(functionRunners.values());
@@ -225,7 +224,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
       pool = pool.standIns();
     }
     boolean missing = lacking != null || pool != null && pool.isEmpty();
-    boolean mayCome = deployment == null && handlers.isEmpty() && handlers.function() == null
+    boolean mayCome = deployment == null && handlers.isEmpty()
         || missing && membership.turnsOf(request.partition()) == null; // the caller of a turn asks again
     if (mayCome && (isStarting() || registry.isDraining(request.partition())
         || isUndeploying() && (missing || ExchangeHeader.marks(request.payload()))) // its first request is not repeated

@@ -54,7 +54,7 @@ class HandlerPatternsTest {
   void start(Vertx given) {
     vertx = given;
     node = new ActorNode(vertx, Actor::new);
-    node.handlers.setFunction(request -> Future.succeededFuture(Payload.of("fallback")));
+    await(vertx.deployVerticle(new HandlerVerticle(node.handlers, handler("fallback"), new RequestLimit(100, 0))));
   }
 
   @AfterEach

@@ -10,6 +10,7 @@ import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.verticles.kit.Waits;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -100,11 +101,10 @@ abstract class OverloadContract {
     callNanos.addAndGet(waits().nanos() - sinceNanos);
   }
 
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   final void deploy(ActorOptions options) {
     waits().await(node().deployActor("actor/*", Actor::new, options));
     waits().await(node().deployActor("sender", Actor::new, options)); // on a context that is not overloaded
-    node().requestHandler(request -> work(request.payload().body()));
+    waits().await(FunctionHandler.deploy(node(), request -> work(request.payload().body())));
     waits().await(send("actor/first", "cheap"));
     effects.set(0);
   }

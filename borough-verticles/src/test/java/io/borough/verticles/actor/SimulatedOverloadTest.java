@@ -6,10 +6,12 @@ import io.borough.Borough;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
+import io.borough.Request;
 import io.borough.Turn;
 import io.borough.options.ActorOptions;
 import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.Waits;
 import io.borough.verticles.simulation.Scenario;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -45,6 +48,11 @@ class SimulatedOverloadTest extends OverloadContract {
     node = scenario.cluster().options(options -> options.setShards(1)).start(1).node(0);
     borough = scenario.borough(node);
     deploy(new ActorOptions());
+  }
+
+  private void replaceHandler(Function<Request, Future<Payload>> function) {
+    scenario.await(FunctionHandler.undeployAll(borough));
+    scenario.await(FunctionHandler.deploy(borough, function));
   }
 
   @Override
@@ -224,10 +232,9 @@ class SimulatedOverloadTest extends OverloadContract {
     private int free;
     private long uses;
 
-    @SuppressWarnings("deprecation") // Borough.requestHandler
     Pool(int size, int leastMs, int mostMs) {
       free = size;
-      borough.requestHandler(request -> request.payload().<String>body().startsWith("poll ")
+      replaceHandler(request -> request.payload().<String>body().startsWith("poll ")
           ? work(request.payload().body())
           : acquire().compose(got -> vertx().timer(leastMs + uses++ * 7_919 % (mostMs - leastMs + 1)))
               .compose(used -> stall).onSuccess(used -> release()).mapEmpty());
@@ -343,12 +350,11 @@ class SimulatedOverloadTest extends OverloadContract {
 
   /** Requests that have left the line get tasks of their own, which a request that arrives then must not pass. */
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aHandlerGetsTheRequestsThatHaveWaitedInTheirOrder() {
     List<Integer> handled = new ArrayList<>();
     AtomicInteger sent = new AtomicInteger();
     Runnable send = () -> node.call(caller -> caller.request("handled", Payload.of(sent.incrementAndGet())));
-    borough.requestHandler(request -> {
+    replaceHandler(request -> {
       handled.add(request.payload().body());
       if (handled.size() % 100 == 1 && handled.size() < 1_000) {
         block(Duration.ofMillis(100).toNanos()); // the next round begins a millisecond later, amid these requests

@@ -1,5 +1,6 @@
 package io.borough.verticles.actor;
 
+import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Entry;
@@ -9,6 +10,7 @@ import io.borough.ScanOptions;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.FunctionHandler;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -123,10 +125,9 @@ abstract class SlowPartitionsContract extends SlowPartitionsFixture {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void requestsThatAHandlerDoesNotAnswerLeaveRoomForOtherPartitions() {
-    node().requestHandler(request -> request.partition().name().equals("unanswered")
-        ? released.future().mapEmpty() : Future.succeededFuture());
+    waits().await(FunctionHandler.deploy(node(), request -> request.partition().name().equals("unanswered")
+        ? released.future().mapEmpty() : Future.succeededFuture()));
     long most = new BoroughOptions().getMaxRequestsInFlight() + new MemoryPlan(heapBytes()).waitingRequests();
     List<Future<Payload>> open = IntStream.rangeClosed(0, (int) most)
         .mapToObj(i -> node().request("unanswered", Payload.of(null), PATIENT)).toList();

@@ -13,6 +13,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;
 import io.borough.testing.BufferSink;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.Futures;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
@@ -71,7 +72,6 @@ class ApplicationBusTest {
   private final List<Runnable> undo = new ArrayList<>();
 
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start(@TempDir Path folder) {
     INSTANCES.addAll(List.of(clustered.start(), clustered.start(), clustered.start(), Vertx.vertx()));
     plainBus().addInboundInterceptor(SWALLOWS).addOutboundInterceptor(SWALLOWS);
@@ -80,15 +80,15 @@ class ApplicationBusTest {
         .completion());
     LocalCluster model = new LocalCluster(folder).withShards(1).withoutFailOver().withRequestTimeoutMs(20_000);
     for (int i = 0; i < INSTANCES.size(); i++) {
-      start(i, model.options(i).setTransport(i < 3 ? Transport.BUS : Transport.SOCKETS))
-          .requestHandler(ApplicationBusTest::echo);
+      Borough node = start(i, model.options(i).setTransport(i < 3 ? Transport.BUS : Transport.SOCKETS));
+      await(FunctionHandler.deploy(node, ApplicationBusTest::echo));
     }
     BoroughOptions client = new BoroughOptions().setRole(Role.CLIENT).setRequestTimeoutMs(20_000);
     start(2, new BoroughOptions(client).setTransport(Transport.BUS));
     start(3, new BoroughOptions(client).setTransport(Transport.SOCKETS)
         .setBase(List.of("127.0.0.1:" + await(NODES.get(3).ring()).nodes().get(0).port())));
-    start(3, model.options(4).setClusterName("inner").setTransport(Transport.BUS))
-        .requestHandler(ApplicationBusTest::echo);
+    Borough inner = start(3, model.options(4).setClusterName("inner").setTransport(Transport.BUS));
+    await(FunctionHandler.deploy(inner, ApplicationBusTest::echo));
     start(3, client.setClusterName("inner").setTransport(Transport.BUS));
     Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> await(NODES.get(0).ring()).isSettled());
     plainBus().removeInboundInterceptor(SWALLOWS).removeOutboundInterceptor(SWALLOWS);

@@ -11,6 +11,7 @@ import io.borough.RequestVerticle;
 import io.borough.ScanOptions;
 import io.borough.TaskInfo;
 import io.borough.options.TaskOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
@@ -90,15 +91,14 @@ class BlockingHandlersTest {
 
   /** Otherwise one slow handler takes away every shard that its node leads. */
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
-  void theNodeServesReadsAndWritesWhileItsHandlerFunctionBlocks() throws InterruptedException {
-    node.requestHandler(BlockingHandlersTest::serve);
+  void theNodeServesReadsAndWritesWhileItsOnlyHandlerBlocks() throws InterruptedException {
+    await(FunctionHandler.deploy(node, BlockingHandlersTest::serve));
     Future<Payload> reply = block();
     assertServes();
     assertThat(reply.isComplete()).isFalse();
     released.countDown();
     assertThat(await(reply).<String>body()).isEqualTo("served");
-    node.requestHandler(null);
+    await(FunctionHandler.undeployAll(node));
   }
 
   /** A request that waits behind a blocked handler fails at its deadline, though other handlers are idle. */

@@ -13,6 +13,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.node.AbstractNode;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.bus.OwnVertx;
@@ -58,10 +59,10 @@ class ClusterAddressTest {
   private static Vertx plainVertx;
 
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     cluster = new LocalCluster(folder).onDefaultTransport().withoutFailOver().withShards(1).start(3);
-    cluster.nodes().forEach(node -> node.requestHandler(ClusterAddressTest::handle).turns("turn/*", turn -> {
+    cluster.nodes().forEach(node -> await(FunctionHandler.deploy(node, ClusterAddressTest::handle)));
+    cluster.nodes().forEach(node -> node.turns("turn/*", turn -> {
       seen(turn.partition()).add(turn.payload().body());
       turn.put(Buffer.buffer("last"), Buffer.buffer(turn.payload().<String>body()));
       return Future.succeededFuture(Payload.of(Integer.toString(seen(turn.partition()).size())));
@@ -231,7 +232,7 @@ class ClusterAddressTest {
       assertThat(seen("turn/last")).containsAll(sent);
     } finally {
       stopped.set(true);
-      await(node.start());
+      await(node.start(() -> FunctionHandler.deploy(node, ClusterAddressTest::handle)));
       cluster.awaitSettled();
     }
     assertThat(await(busOf(node).request("kept", "after")).body()).as("an exposed address serves again").isEqualTo("2");

@@ -9,6 +9,7 @@ import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.impl.node.AbstractNode;
 import io.borough.options.BusOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
@@ -97,9 +98,8 @@ class IdempotentSendsTest {
     }
   }
 
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   private void sendAcross(LocalCluster cluster, Consumer<Borough> interruption) {
-    cluster.nodes().forEach(node -> node.requestHandler(request -> put(node, request)));
+    cluster.nodes().forEach(node -> await(FunctionHandler.deploy(node, request -> put(node, request))));
     Borough client = cluster.client();
     try {
       await(client.start());

@@ -23,6 +23,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.Role;
 import io.borough.options.TaskOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Context;
@@ -132,7 +133,6 @@ class InterceptorsTest {
   }
 
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start(@TempDir Path folder) {
     cluster = new LocalCluster(folder).withShards(1);
     node = cluster.add(cluster.options(0).setHttpPort(0))
@@ -140,7 +140,8 @@ class InterceptorsTest {
         .interceptOutgoing((call, next) -> secondOut.intercept(call, next))
         .interceptIncoming((call, next) -> firstIn.intercept(call, next))
         .interceptIncoming((call, next) -> secondIn.intercept(call, next));
-    node.requestHandler(request -> Future.succeededFuture(Payload.of(request.payload().headers().get("user"))));
+    await(FunctionHandler.deploy(node,
+        request -> Future.succeededFuture(Payload.of(request.payload().headers().get("user")))));
     node.task("check", new TaskOptions(), task -> {
       Payload result = Payload.of(null);
       result.headers().set("x-verdict", "declined");

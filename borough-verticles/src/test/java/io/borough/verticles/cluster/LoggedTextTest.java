@@ -9,6 +9,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.async.Ticker;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.access.AuditLog;
 import io.borough.verticles.kit.HttpApi;
@@ -38,7 +39,6 @@ class LoggedTextTest {
   private static HttpApi http;
 
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start(@TempDir Path folder) {
     node = Borough.create(new BoroughOptions().setDataDir(folder.toString()).setHttpPort(0).setShards(1)
         .setTransport(Transport.SOCKETS));
@@ -47,8 +47,7 @@ class LoggedTextTest {
     node.turns("shop/*", turn -> node.request("bank/1", turn.payload()));
     node.turns("huge", turn -> Future.failedFuture(
         new IllegalStateException(new IllegalArgumentException("first " + "x".repeat(12_000_000) + " last"))));
-    node.requestHandler(request -> Future.failedFuture(failure()));
-    await(node.start());
+    await(node.start(() -> FunctionHandler.deploy(node, request -> Future.failedFuture(failure()))));
     http = new HttpApi("http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort());
     stderr = System.err;
     System.setErr(new PrintStream(LOG, true, UTF_8));

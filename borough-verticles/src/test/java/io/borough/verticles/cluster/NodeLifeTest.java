@@ -25,6 +25,7 @@ import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.Role;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.NodeProvider;
 import io.borough.verticles.bus.OwnVertx;
@@ -94,15 +95,15 @@ class NodeLifeTest {
 
   /** Two empty nodes without a base, on two Vert.x of one cluster: the second finds the first through its Vert.x. */
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     first = vertx();
-    founder = Borough.create(first, options("first")).requestHandler(NodeLifeTest::echo);
+    founder = Borough.create(first, options("first"));
+    await(FunctionHandler.deploy(founder, NodeLifeTest::echo));
     await(founder.start());
     second = vertx("127.0.0.1:" + BUSES.get(0).port());
     joiner = Borough.create(second, options("second"));
     await(joiner.start());
-    joiner.requestHandler(NodeLifeTest::echo);
+    await(FunctionHandler.deploy(joiner, NodeLifeTest::echo));
   }
 
   @AfterAll

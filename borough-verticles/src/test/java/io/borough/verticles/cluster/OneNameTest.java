@@ -12,6 +12,7 @@ import io.borough.error.ErrorCode;
 import io.borough.info.NodeInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.kit.HttpApi;
@@ -89,7 +90,6 @@ class OneNameTest {
 
   /** As when a node of another cluster comes to the port where this one's lost node is still looked for. */
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void twoClustersThatMeetMixNothingAndSaySo() throws Exception {
     Vertx elsewhere = Vertx.vertx();
     Borough stranger = Borough.create(elsewhere, options("b"));
@@ -108,13 +108,13 @@ class OneNameTest {
       }
     };
     List<Throwable> failures = new CopyOnWriteArrayList<>();
-    Borough ours = Borough.create(vertx, options("a")).requestHandler(request -> whose("a"))
-        .exceptionHandler(failures::add);
+    Borough ours = Borough.create(vertx, options("a")).exceptionHandler(failures::add);
+    await(FunctionHandler.deploy(ours, request -> whose("a")));
     await(ours.start());
     String own = await(ours.ring()).clusterId();
     vertx.eventBus().addInboundInterceptor(deaf);
-    Borough other = Borough.create(vertx, options("b")).requestHandler(request -> whose("b"))
-        .exceptionHandler(failures::add);
+    Borough other = Borough.create(vertx, options("b")).exceptionHandler(failures::add);
+    await(FunctionHandler.deploy(other, request -> whose("b")));
     await(other.start());
     assertThat(await(other.ring()).clusterId()).isEqualTo(theirs).isNotEqualTo(own);
     assertThat(ready(ours).status()).isEqualTo(200);

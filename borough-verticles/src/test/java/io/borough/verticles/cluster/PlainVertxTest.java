@@ -21,6 +21,7 @@ import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
 import io.borough.options.Transport;
 import io.borough.testing.Certificates;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.net.FreePorts;
 import io.vertx.core.DeploymentOptions;
@@ -127,7 +128,6 @@ class PlainVertxTest {
 
   /** Transport BUS leaves the folders that AUTO left in releases: no node has a port. */
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void foldersOfALocalBusOpenOnSocketsAndGrowAndANodeServesItsApplicationUntilTheEnd() {
     Vertx vertx = plain();
     List<Borough> former = List.of(Borough.create(vertx, options("a").setTransport(Transport.BUS)),
@@ -141,7 +141,8 @@ class PlainVertxTest {
     int port = freePort();
     Borough a = Borough.create(vertx, options("a").setPort(port));
     Borough b = Borough.create(vertx, options("b").setBusPort(freePort())); // the node only warns of that
-    List.of(a, b).forEach(node -> node.requestHandler(request -> Future.succeededFuture(Payload.of("echo"))));
+    List.of(a, b).forEach(node ->
+        await(FunctionHandler.deploy(node, request -> Future.succeededFuture(Payload.of("echo")))));
     await(Future.all(a.start(), b.start()));
     Vertx other = plain();
     Borough c = Borough.create(other, options("c").setBase(List.of("127.0.0.1:" + port)));

@@ -16,6 +16,7 @@ import io.borough.error.HandlerException;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.Role;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.kit.BlockedThreads;
@@ -110,9 +111,8 @@ class RequestsTest {
   }
 
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
-    cluster.node(0).requestHandler(RequestsTest::serve);
+    await(FunctionHandler.deploy(cluster.node(0), RequestsTest::serve));
     await(cluster.node(1).deploy(Handler::new, new DeploymentOptions().setInstances(2)));
     await(cluster.node(2).deploy(Handler::new, new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
   }
@@ -211,7 +211,6 @@ class RequestsTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void requestsOverTheLimitHearOverloaded() {
     LocalCluster alone = new LocalCluster(folder.resolve("alone"));
     try {
@@ -219,11 +218,11 @@ class RequestsTest {
       List<Promise<Payload>> held = new CopyOnWriteArrayList<>();
       String name = name();
       assertThat(failure(node.request(name, Payload.of("x"))).code()).isEqualTo(ErrorCode.NO_HANDLER);
-      node.requestHandler(request -> {
+      await(FunctionHandler.deploy(node, request -> {
         Promise<Payload> promise = Promise.promise();
         held.add(promise);
         return promise.future();
-      });
+      }));
       List<Future<Payload>> requests = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
         requests.add(node.request(name, Payload.of("x")));
@@ -233,7 +232,7 @@ class RequestsTest {
           .forEach(refused -> assertThat(failure(refused).code()).isEqualTo(ErrorCode.OVERLOADED));
       held.forEach(each -> each.complete(Payload.of("done")));
       Awaitility.await().until(() -> requests.stream().filter(Future::succeeded).count() == 3);
-      node.requestHandler(null);
+      await(FunctionHandler.undeployAll(node));
       assertThat(failure(node.request(name, Payload.of("x"))).code()).isEqualTo(ErrorCode.NO_HANDLER);
     } finally {
       alone.close();

@@ -7,6 +7,7 @@ import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.net.FreePorts;
 import io.vertx.core.Future;
@@ -36,11 +37,10 @@ class ServingWhileStoppingTest {
   private static final List<Application> APPLICATIONS = new ArrayList<>();
 
   private record Application(Vertx vertx, Borough node, BoroughOptions options) {
-    @SuppressWarnings("deprecation") // Borough.requestHandler
     static Application create(BoroughOptions options) {
       Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
       Borough node = Borough.create(vertx, options);
-      node.requestHandler(request -> Future.succeededFuture(Payload.of(node.nodeId())));
+      await(FunctionHandler.deploy(node, request -> Future.succeededFuture(Payload.of(node.nodeId()))));
       return new Application(vertx, node, options);
     }
 

@@ -7,6 +7,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
@@ -98,11 +99,10 @@ class SimulatedQueuedSendsTest {
     assertThat(handled.stream().sorted().toList()).isEqualTo(SENT);
   }
 
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   private SimulatedNode start(int nodes, long stopTimeoutMs, Function<Request, Future<Payload>> handler) {
     cluster = scenario.cluster()
         .options(options -> options.setShards(1).setRedundancy(nodes - 1).setStopTimeoutMs(stopTimeoutMs))
-        .onStart(node -> Future.succeededFuture(node.borough().requestHandler(handler))).start(nodes);
+        .onStart(node -> FunctionHandler.deploy(node.borough(), handler)).start(nodes);
     cluster.awaitSettled();
     return cluster.leaderOf("log/1");
   }

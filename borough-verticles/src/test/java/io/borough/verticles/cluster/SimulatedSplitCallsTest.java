@@ -23,6 +23,7 @@ import io.borough.info.ScheduleInfo;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.BufferSink;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.ByteSource;
@@ -69,10 +70,9 @@ class SimulatedSplitCallsTest {
   private Borough client;
 
   @BeforeEach
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void start() {
     cluster = scenario.cluster().options(options -> options.setShards(1).setRedundancy(2))
-        .onStart(node -> Future.succeededFuture(node.borough().requestHandler(SimulatedSplitCallsTest::add)))
+        .onStart(node -> FunctionHandler.deploy(node.borough(), SimulatedSplitCallsTest::add))
         .onStart(node -> Future.all(
             node.borough().deployActor("count/*", Counter::new, new ActorOptions().setMaxMessageAttempts(1)),
             node.borough().deployService(Diary.PATTERN, Diary.class, Diary.Keeper::new, new ActorOptions())))

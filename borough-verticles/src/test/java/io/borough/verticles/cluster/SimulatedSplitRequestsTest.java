@@ -16,6 +16,7 @@ import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RequestOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.ByteSource;
 import io.borough.verticles.simulation.Scenario;
@@ -54,10 +55,9 @@ class SimulatedSplitRequestsTest {
   private boolean ending;
   private long longestShortMs;
 
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   private void start(int nodes) {
     cluster = scenario.cluster().options(options -> options.setShards(1).setRedundancy(2))
-        .onStart(node -> Future.succeededFuture(node.borough().requestHandler(this::handle))).start(nodes);
+        .onStart(node -> FunctionHandler.deploy(node.borough(), this::handle)).start(nodes);
     caller = cluster.addClient();
     client = scenario.borough(caller);
   }

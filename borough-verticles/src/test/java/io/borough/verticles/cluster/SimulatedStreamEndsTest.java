@@ -20,6 +20,7 @@ import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RequestOptions;
 import io.borough.options.StorageOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.WatchedStream;
 import io.borough.verticles.simulation.CalmPhase;
@@ -148,12 +149,12 @@ class SimulatedStreamEndsTest {
     start(nodes, StorageOptions.DEFAULT_MAX_OPEN_SCANS);
   }
 
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   private void start(int nodes, int maxOpenScans) {
     cluster = scenario.cluster().options(options -> options.setShards(1).setRedundancy(2)
             .setStorage(options.getStorage().setMaxOpenScans(maxOpenScans)).getStream()
             .setWindowBytes(WINDOW_BYTES).setMaxFrameBytes(WINDOW_BYTES / 4))
-        .onStart(node -> node.borough().requestHandler(request -> handler.apply(request))
+        .onStart(node -> FunctionHandler.deploy(node.borough(), request -> handler.apply(request)))
+        .onStart(node -> node.borough()
             .deployActor(Server.ACTOR + "/*", () -> new PartitionActor() {
               @Override
               public Future<Payload> turn(Turn turn) {
@@ -467,7 +468,6 @@ class SimulatedStreamEndsTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aRequestThatReachesNoHandlerEndsItsStreams() {
     start(1);
     Borough node = client.borough();
@@ -478,7 +478,7 @@ class SimulatedStreamEndsTest {
         payload -> node.request("p", payload, new RequestOptions().addHeader("x", "y".repeat(100_000))),
         payload -> node.request("p", payload),
         payload -> node.interceptOutgoing((call, next) -> Future.failedFuture("refused")).request("p", payload));
-    leader.borough().requestHandler(null);
+    scenario.await(leader.call(own -> FunctionHandler.undeployAll(own).mapEmpty()));
     for (Function<Payload, Future<Payload>> call : calls) {
       WatchedStream up = new WatchedStream();
       Future<Payload> reply = client.call(same -> call.apply(up.attachTo(Payload.of(null))));

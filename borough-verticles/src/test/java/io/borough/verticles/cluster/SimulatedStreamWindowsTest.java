@@ -7,6 +7,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.options.RequestOptions;
 import io.borough.options.StreamOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.testing.PacedReader;
@@ -38,10 +39,9 @@ class SimulatedStreamWindowsTest {
   private SimulatedCluster cluster;
   private SimulatedNode client;
 
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   private void start(Consumer<StreamOptions> options) {
     cluster = scenario.cluster().options(all -> options.accept(all.setShards(1).getStream()))
-        .onStart(node -> Future.succeededFuture(node.borough().requestHandler(this::serve))).start(1);
+        .onStart(node -> FunctionHandler.deploy(node.borough(), this::serve)).start(1);
     client = cluster.addClient();
     scenario.await(scenario.borough(client).partition("any").get(Buffer.buffer("key")));
   }

@@ -9,6 +9,7 @@ import io.borough.info.NodeInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
@@ -35,7 +36,6 @@ class SocketClusterTest {
 
   /** A client needs no clustered Vert.x, and no port that others could reach. */
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void twoNodesAndAClientOnAPlainVertxServe() throws IOException {
     LocalCluster cluster = new LocalCluster(folder.resolve("cluster"));
     Vertx vertx = Vertx.vertx();
@@ -45,8 +45,8 @@ class SocketClusterTest {
         if (i == 1) { // as in a container
           node.setHost("0.0.0.0").setAdvertisedHost("127.0.0.1").getSecurity().setInsecure(true);
         }
-        cluster.add(node)
-            .requestHandler(request -> Future.succeededFuture(Payload.of(request.payload().body())));
+        await(FunctionHandler.deploy(cluster.add(node),
+            request -> Future.succeededFuture(Payload.of(request.payload().body()))));
       }
       cluster.awaitSettled();
       assertThat(await(cluster.node(0).ring()).nodes()).allMatch(node -> node.busPort() == 0);

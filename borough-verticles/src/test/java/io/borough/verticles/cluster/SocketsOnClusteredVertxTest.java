@@ -12,6 +12,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.BusOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.bus.BusAddresses;
@@ -154,15 +155,14 @@ class SocketsOnClusteredVertxTest {
         .allMatch(each -> await(plain.eventBus().request(address, "hello", TO_LOG)).body().equals("hello")));
   }
 
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   private List<Borough> start(IntFunction<BoroughOptions> options) {
     List<Borough> nodes =
         IntStream.range(0, NODES).mapToObj(node -> create(members.get(node), options.apply(node))).toList();
-    nodes.forEach(node -> node.requestHandler(request -> {
+    nodes.forEach(node -> await(FunctionHandler.deploy(node, request -> {
       String line = request.payload().body();
       handled.add(line);
       return Future.succeededFuture(Payload.of(line));
-    }));
+    })));
     await(Future.all(nodes.stream().map(Borough::start).toList()));
     return nodes;
   }

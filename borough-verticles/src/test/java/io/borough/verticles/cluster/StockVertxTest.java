@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.hazelcast.config.Config;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.net.FreePorts;
@@ -35,11 +36,10 @@ class StockVertxTest {
   private static Vertx application;
 
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     cluster = new LocalCluster(folder).onDefaultTransport().withShards(1).start(1);
-    cluster.node(0).requestHandler(request -> Future.succeededFuture(
-        Payload.of(request.payload().<JsonObject>body().put("partition", request.partition().name()))));
+    await(FunctionHandler.deploy(cluster.node(0), request -> Future.succeededFuture(
+        Payload.of(request.payload().<JsonObject>body().put("partition", request.partition().name())))));
     application = await(join());
   }
 

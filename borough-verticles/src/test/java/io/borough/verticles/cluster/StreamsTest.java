@@ -10,6 +10,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.ScanOptions;
 import io.borough.Subscription;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.BlockedThreads;
 import io.borough.verticles.kit.ByteSource;
@@ -50,11 +51,10 @@ class StreamsTest {
   private static Vertx vertx;
 
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     vertx = Vertx.vertx();
     for (Borough node : cluster.nodes()) {
-      node.requestHandler(StreamsTest::echo);
+      await(FunctionHandler.deploy(node, StreamsTest::echo));
       await(node.deployService(Diary.PATTERN, Diary.class, Diary.Keeper::new, new DeploymentOptions()));
     }
   }

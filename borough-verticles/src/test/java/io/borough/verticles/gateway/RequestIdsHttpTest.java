@@ -8,6 +8,7 @@ import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.Turn;
 import io.borough.options.RequestOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.Future;
@@ -37,7 +38,6 @@ public class RequestIdsHttpTest {
   private final String key = UUID.randomUUID().toString();
 
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void start() {
     node = shared.borough();
     node.turns("counts", turn -> Future.succeededFuture(count(turn)));
@@ -54,7 +54,7 @@ public class RequestIdsHttpTest {
     });
     node.turns("echoes",
         turn -> Future.succeededFuture(Payload.of(null).stream("body", turn.payload().stream("body"))));
-    node.requestHandler(request -> Future.succeededFuture(Payload.of(request.id())));
+    await(FunctionHandler.deploy(node, request -> Future.succeededFuture(Payload.of(request.id()))));
     port = shared.httpPort();
   }
 

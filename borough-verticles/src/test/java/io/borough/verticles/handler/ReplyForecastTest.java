@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.borough.Payload;
+import io.borough.Request;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
@@ -20,6 +21,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.admission.ReplyForecast;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -113,7 +116,7 @@ class ReplyForecastTest {
     try {
       HandlerPool handlers = leadOnlyShard(vertx, client);
       Payload large = Payload.of(Buffer.buffer(new byte[MIB]));
-      handlers.setFunction(request -> Future.succeededFuture(large));
+      replaceHandler(vertx, handlers, request -> Future.succeededFuture(large));
       ByteBudget.Account others = client.budget().account(1);
       others.reserve(others.maxBytes());
       for (int i = 0; i < 50; i++) {
@@ -122,7 +125,7 @@ class ReplyForecastTest {
       others.release(others.maxBytes());
 
       Queue<Promise<Payload>> called = new ConcurrentLinkedQueue<>();
-      handlers.setFunction(request -> Future.future(called::add));
+      replaceHandler(vertx, handlers, request -> Future.future(called::add));
       long count = client.budget().maxBytes() / MIB;
       List<Future<Payload>> burst = Stream.generate(() -> ask(client)).limit(count).toList();
       Awaitility.await().until(() -> called.size() + burst.stream().filter(Future::failed).count() == count);
@@ -132,6 +135,12 @@ class ReplyForecastTest {
     } finally {
       await(client.close());
     }
+  }
+
+  private static void replaceHandler(Vertx vertx, HandlerPool pool, Function<Request, Future<Payload>> function) {
+    await(FunctionHandler.undeployAll(vertx));
+    await(vertx.deployVerticle(
+        new HandlerVerticle(pool, new FunctionHandler(function), new RequestLimit(MAX_OPEN, 0))));
   }
 
   private static Future<Payload> ask(ClientRuntime client) {

@@ -27,6 +27,7 @@ import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.AdjustableTicker;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.Futures;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
@@ -41,7 +42,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.junit5.VertxExtension;
-import io.vertx.junit5.VertxTestContext;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +53,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -78,7 +79,7 @@ class RequestDispatcherVerticleTest {
   private RequestDispatcherVerticle front;
 
   @BeforeEach
-  void start(Vertx vertx, VertxTestContext test) {
+  void start(Vertx vertx) {
     this.vertx = vertx;
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
@@ -89,9 +90,18 @@ class RequestDispatcherVerticleTest {
     front = new RequestDispatcherVerticle(client.handlerHost(), client.membership(), client.routes(), shard -> null,
         nodeId("n1"), handlers, new DeploymentRegistry(ticker), new RequestLimit(MAX_OPEN, 0),
         vertx::getOrCreateContext);
-    vertx.deployVerticle(front)
-        .onSuccess(id -> handlers.setFunction(this::serve))
-        .onComplete(test.succeedingThenComplete());
+    await(vertx.deployVerticle(front));
+    await(deploy(this::serve));
+  }
+
+  private Future<String> deploy(Function<Request, Future<Payload>> function) {
+    return vertx.deployVerticle(
+        new HandlerVerticle(handlers, new FunctionHandler(function), new RequestLimit(MAX_OPEN, 0)));
+  }
+
+  private void replaceHandler(Function<Request, Future<Payload>> function) {
+    await(FunctionHandler.undeployAll(vertx));
+    await(deploy(function));
   }
 
   @AfterEach
@@ -150,7 +160,7 @@ class RequestDispatcherVerticleTest {
     Buffer large = Buffer.buffer(new byte[1 << 20]);
     int count = (int) (client.budget().maxBytes() / large.length());
     AtomicInteger ran = new AtomicInteger();
-    handlers.setFunction(request -> {
+    replaceHandler(request -> {
       ran.incrementAndGet();
       return Future.succeededFuture(Payload.of(large));
     });
@@ -185,7 +195,7 @@ class RequestDispatcherVerticleTest {
         throw new IllegalArgumentException("thrown on purpose");
       }
     });
-    handlers.setFunction(request -> Future.succeededFuture(Payload.of(new Unreadable())));
+    replaceHandler(request -> Future.succeededFuture(Payload.of(new Unreadable())));
     assertThat(failureCode(ask(Payload.of("x"), 60_000))).isEqualTo(ErrorCode.UNREADABLE_REPLY);
   }
 
@@ -205,7 +215,7 @@ class RequestDispatcherVerticleTest {
     Promise<Void> told = Promise.promise();
     Promise<Void> called = Promise.promise();
     Promise<Payload> late = Promise.promise();
-    handlers.setFunction(request -> {
+    replaceHandler(request -> {
       request.payload().stream("in").exceptionHandler(told::tryFail).handler(buffer -> { });
       called.complete();
       return late.future();
@@ -238,15 +248,15 @@ class RequestDispatcherVerticleTest {
   /** The application deploys them when the node has started, and callers come from other nodes before. */
   @Test
   void aRequestWaitsForTheHandlersOfANodeThatStarts() {
-    handlers.setFunction(null);
+    await(FunctionHandler.undeployAll(vertx));
     Future<Payload> early = ask(Payload.of("hello"), 60_000);
-    vertx.setTimer(1, later -> handlers.setFunction(this::serve));
+    vertx.setTimer(1, later -> deploy(this::serve));
     assertThat(await(early).<String>body()).isEqualTo("hello");
   }
 
   @Test
   void theRequestsThatWaitForHandlersHaveABound() {
-    handlers.setFunction(null);
+    await(FunctionHandler.undeployAll(vertx));
     List<Future<Payload>> early =
         IntStream.rangeClosed(0, MAX_OPEN).mapToObj(i -> ask(Payload.of("hello"), 60_000)).toList();
     Awaitility.await().until(() -> early.stream().anyMatch(Future::isComplete));
@@ -260,7 +270,7 @@ class RequestDispatcherVerticleTest {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch goOn = new CountDownLatch(1);
     AtomicInteger calls = new AtomicInteger();
-    handlers.setFunction(null);
+    await(FunctionHandler.undeployAll(vertx));
     await(vertx.deployVerticle(new HandlerVerticle(handlers, new RequestVerticle() {
       @Override
       protected Future<Payload> handle(Request request) {
@@ -308,7 +318,7 @@ class RequestDispatcherVerticleTest {
       }
       assertThat(failureCode(ask("refuse"))).isEqualTo(ErrorCode.HANDLER_REFUSED);
     });
-    assertThat(log).contains("ERROR", "for partition or\\nders", "requestHandler " + getClass().getName(),
+    assertThat(log).contains("ERROR", "for partition or\\nders", FunctionHandler.class.getName(),
         "IllegalStateException: thrown on purpose", "IllegalArgumentException: failed on purpose",
         "at " + getClass().getName() + ".serve").doesNotContain("refused on purpose");
     assertThat(valueOf(front, "borough.handler.failures.total")).isEqualTo(2);

@@ -1,6 +1,9 @@
 package io.borough.verticles.kit;
 
+import static io.borough.testing.Futures.await;
+
 import io.borough.Borough;
+import io.borough.testing.FunctionHandler;
 import java.util.List;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -8,8 +11,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Three nodes that several test classes use one after the other. A class has them in a static field with
- * {@code @RegisterExtension}, and uses partition names and patterns of its own. Its request handlers are removed after
- * its last test.
+ * {@code @RegisterExtension}, and uses partition names and patterns of its own. Each {@link FunctionHandler} is
+ * undeployed after its last test.
  *
  * <p>The nodes belong to the outermost test class: to {@code SharedClusterTest} in a build, and to the class itself
  * when it runs alone. They do not last as long as the JVM, because tests of Raft inject faults into all of a JVM's
@@ -25,9 +28,8 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   public void afterAll(ExtensionContext context) {
-    nodes().forEach(node -> node.requestHandler(null));
+    nodes().forEach(node -> await(FunctionHandler.undeployAll(node)));
   }
 
   /** Returns the store of the outermost test class, which closes its values when that class ends. */

@@ -52,9 +52,7 @@ public class SharedNode implements BeforeAllCallback, AfterAllCallback {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   public void afterAll(ExtensionContext context) {
-    borough().requestHandler(null);
     clients.forEach(client -> await(client.stop()));
     for (String id : Set.copyOf(vertx().deploymentIDs())) {
       if (!earlierDeployments.contains(id) && vertx().deploymentIDs().contains(id)) { // a child ends with its parent

@@ -7,6 +7,7 @@ import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.NodeState;
 import io.borough.options.RequestOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.cluster.Network;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
@@ -106,12 +107,11 @@ class SimulatedBrokenLinksTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void anExpelledNodeAnswersItsOwnLongRequestAndThenHandsOver() {
     start(3);
     SimulatedNode leader = cluster.leaderOf("a");
     Promise<Payload> reply = Promise.promise();
-    leader.borough().requestHandler(request -> reply.future());
+    cluster.await(leader.call(node -> FunctionHandler.deploy(node, request -> reply.future())));
     Future<Payload> call =
         leader.call(node -> node.request("a", Payload.of(null), new RequestOptions().setTimeoutMs(FAULT_MS)));
     callFrom(allBut(leader));
@@ -128,13 +128,12 @@ class SimulatedBrokenLinksTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aLongRequestWhoseOwnLinkIsIntactEndsBeforeTheHandOver() {
     start(3);
     SimulatedNode leader = cluster.leaderOf("a");
     SimulatedNode middle = allBut(leader).get(1);
     Promise<Payload> reply = Promise.promise();
-    leader.borough().requestHandler(request -> reply.future());
+    cluster.await(leader.call(node -> FunctionHandler.deploy(node, request -> reply.future())));
     Future<Payload> call =
         middle.call(node -> node.request("a", Payload.of(null), new RequestOptions().setTimeoutMs(FAULT_MS)));
     callFrom(List.of(leader, middle));

@@ -120,7 +120,6 @@ public sealed interface StatusMessages extends RecordMessage {
    * The instances of one class of request handlers, and what they have counted since their deployment.
    *
    * @param pattern empty for handlers without one
-   * @param className empty for the handler function
    */
   record HandlerFigures(String pattern, String className, int instances, int openRequests, long requests,
       long failures) {

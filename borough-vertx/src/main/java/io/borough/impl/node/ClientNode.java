@@ -8,7 +8,6 @@ import io.borough.Invocation;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
-import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.Task;
 import io.borough.Turn;
@@ -312,12 +311,6 @@ public final class ClientNode extends AbstractNode {
   @Override
   public String nodeId() {
     return nodeId.text();
-  }
-
-  @Override
-  @Deprecated
-  public Borough requestHandler(Function<Request, Future<Payload>> handler) {
-    throw Failures.received(ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it has no handlers"));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.borough.impl.transport.VertxCluster;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.testing.PacedReader;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @NodeTest
 class BulkOnTheBusTest {
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aStreamCrossesABusWithALargeReceiveBufferIntact(@TempDir Path folder) {
     byte[] film = new byte[20_000_001];
     new Random(1).nextBytes(film);
@@ -34,8 +34,8 @@ class BulkOnTheBusTest {
     checksum.update(film);
     try (VertxCluster cluster = new VertxCluster()) {
       Borough node = start(cluster, new BoroughOptions().setDataDir(folder.toString()).setShards(1));
-      node.requestHandler(request ->
-          Future.succeededFuture(Payload.of(null).stream("body", request.payload().stream("body"))));
+      await(FunctionHandler.deploy(node, request ->
+          Future.succeededFuture(Payload.of(null).stream("body", request.payload().stream("body")))));
       Borough client = start(cluster, new BoroughOptions().setRole(Role.CLIENT));
 
       Payload sent = Payload.of(null).stream("body", new ListStream<>(List.of(Buffer.buffer(film)), null));

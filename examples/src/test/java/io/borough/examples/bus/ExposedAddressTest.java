@@ -26,6 +26,7 @@ import io.borough.junit5.TestNode;
 import io.borough.options.BoroughOptions;
 import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.verticles.kit.CapturedLog;
@@ -187,16 +188,15 @@ class ExposedAddressTest {
   }
 
   @Deploy
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static Future<?> deploy(Borough node) {
     node.interceptIncoming((call, next) -> {
       PRINCIPALS.put(call.partition(), String.valueOf(call.principal()));
       return next.proceed();
     });
-    node.requestHandler(ExposedAddressTest::handle);
     node.turns("echo/actor", turn -> Future.succeededFuture(Payload.of(turn.payload().body())));
     node.turns("echo/corner", turn -> Future.succeededFuture(Payload.of(new Point(0, 0))));
-    return Future.all(node.deployService("meter/*", Meter.class, Meter.Actor::new, new DeploymentOptions()),
+    return Future.all(FunctionHandler.deploy(node, ExposedAddressTest::handle),
+        node.deployService("meter/*", Meter.class, Meter.Actor::new, new DeploymentOptions()),
         node.deployService("forms/*", Forms.class, FormsActor::new, new DeploymentOptions()));
   }
 

@@ -18,6 +18,7 @@ import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestNode;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.access.AccessRole;
 import io.borough.verticles.access.Grant;
@@ -101,7 +102,6 @@ class IdentityTest {
   }
 
   @Deploy
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static Future<?> deploy(Borough node) {
     node.interceptIncoming((call, next) -> {
       INTERCEPTED.add(call.partition() + " " + call.kind() + " " + call.principal());
@@ -111,9 +111,8 @@ class IdentityTest {
       INTERCEPTED.add(call.partition() + " outgoing " + call.principal());
       return next.proceed();
     });
-    node.requestHandler(request -> Future.succeededFuture(
-        Payload.of(Witness.show(request.principal()) + " " + request.payload().headers().names())));
-    return Witness.deploy(node);
+    return Future.all(Witness.deploy(node), FunctionHandler.deploy(node, request -> Future.succeededFuture(
+        Payload.of(Witness.show(request.principal()) + " " + request.payload().headers().names()))));
   }
 
   @BeforeEach

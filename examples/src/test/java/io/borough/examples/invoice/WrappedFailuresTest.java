@@ -13,6 +13,7 @@ import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.workflows.Workflow;
 import io.borough.workflows.WorkflowActor;
@@ -33,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A refusal stays a refusal when it has passed through a future of the JDK. */
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
-@SuppressWarnings("deprecation") // Borough.requestHandler
 class WrappedFailuresTest {
   private static final Queue<String> ATTEMPTS = new ConcurrentLinkedQueue<>();
   private static final Queue<Throwable> INTERCEPTED = new ConcurrentLinkedQueue<>();
@@ -96,12 +96,12 @@ class WrappedFailuresTest {
     borough.interceptIncoming((call, next) -> call.partition().equals("incoming") ? reply(declined())
         : next.proceed().onFailure(INTERCEPTED::add));
     borough.turns("turn", turn -> reply(declined()));
-    borough.requestHandler(request -> switch (request.partition().name()) {
+    Future<String> handler = FunctionHandler.deploy(borough, request -> switch (request.partition().name()) {
       case "rejection" -> reply(failing(ErrorCode.NOT_FOUND.failure("no such card")));
       case "relay" -> borough.request("turn", Payload.of(null)).recover(received -> reply(failing(received)));
       default -> reply(declined());
     });
-    return borough.deployService("order/*", Order.class, OrderActor::new, new ActorOptions());
+    return Future.all(handler, borough.deployService("order/*", Order.class, OrderActor::new, new ActorOptions()));
   }
 
   @ParameterizedTest

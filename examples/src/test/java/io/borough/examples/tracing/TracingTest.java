@@ -16,6 +16,7 @@ import io.borough.info.NodeInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.verticles.kit.LocalCluster;
@@ -266,7 +267,6 @@ class TracingTest {
     return borough;
   }
 
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   private static void join(Borough node, String name) {
     // snippet: intercept-incoming
     node.interceptIncoming((call, next) -> {
@@ -285,7 +285,6 @@ class TracingTest {
       }
       return next.proceed();
     });
-    node.requestHandler(request -> getRate().map(Payload::of));
     node.task("pay", new TaskOptions().setMaxAttempts(2).setFirstPauseMs(10), task -> switch (task.key()) {
       case "flaky" -> task.attempt() == 1 ? Future.failedFuture("planted") : getRate().map(Payload::of);
       case "stolen" -> Future.failedFuture(new HandlerException(402, "DECLINED", "the card is blocked"));
@@ -294,8 +293,8 @@ class TracingTest {
     node.tasks(Printer.class, task -> () -> sdk.getTracer("driver").spanBuilder("query").startSpan().end(),
         new TaskOptions());
     cluster.nodes().add(node);
-    await(node.start(
-        () -> node.deployService("account/*", Account.class, () -> new AccountActor(name), new DeploymentOptions())));
+    await(node.start(() -> Future.all(FunctionHandler.deploy(node, request -> getRate().map(Payload::of)),
+        node.deployService("account/*", Account.class, () -> new AccountActor(name), new DeploymentOptions()))));
   }
 
   private static Future<Buffer> getRate() {

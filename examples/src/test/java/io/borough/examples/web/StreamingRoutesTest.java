@@ -19,6 +19,7 @@ import io.borough.junit5.Deploy;
 import io.borough.junit5.TestNode;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.Futures;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
@@ -157,10 +158,8 @@ class StreamingRoutesTest {
   }
 
   @Deploy
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static Future<?> deploy(Borough node) {
-    node.requestHandler(StreamingRoutesTest::handle);
-    return Future.succeededFuture();
+    return FunctionHandler.deploy(node, StreamingRoutesTest::handle);
   }
 
   private static Future<Payload> handle(Request request) {

@@ -19,6 +19,7 @@ import io.borough.error.RejectedException;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi.Answer;
 import io.vertx.core.Future;
@@ -100,9 +101,8 @@ public class RejectionsTest {
   }
 
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   static void deploy() {
-    node.borough().requestHandler(RejectionsTest::handle);
+    await(FunctionHandler.deploy(node.borough(), RejectionsTest::handle));
   }
 
   @ParameterizedTest

@@ -15,6 +15,7 @@ import io.borough.options.ActorOptions;
 import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.ProcessTest;
 import io.borough.testing.SilentSource;
 import io.borough.verticles.kit.LocalCluster;
@@ -141,7 +142,6 @@ class ConsoleCallsTest {
     }
   }
 
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   private static void showsHandlersAndTheBus(List<Borough> nodes, EventBus bus, Browser browser, ConsoleUser user) {
     browser.awaitText("#handlers", "The data nodes have no request handler and no exposed address.");
     assertThat(browser.texts("#handlers dd")).containsExactly("0", "0", "0");
@@ -151,7 +151,7 @@ class ConsoleCallsTest {
     for (Borough each : nodes) {
       await(each.deploy("room/*", () -> new RoomHandler(held.future()), new DeploymentOptions().setInstances(2)));
     }
-    node.requestHandler(request -> Future.succeededFuture());
+    await(FunctionHandler.deploy(node, request -> Future.succeededFuture()));
     await(node.expose(MARKUP, "room/*", new BusOptions().setTimeoutMs(HELD_MS)));
     RequestOptions patient = new RequestOptions().setTimeoutMs(HELD_MS);
     DeliveryOptions toRoom = new DeliveryOptions().addHeader("partition", "room/1");
@@ -164,7 +164,7 @@ class ConsoleCallsTest {
     browser.awaitTexts("[aria-label='Exposed addresses'] tbody tr > *", List.of(MARKUP, "room/*", node.nodeId(), "3"));
     browser.awaitTexts("#handlers dd", List.of("1", "1", "2"));
     assertThat(browser.texts("[aria-label='Request handlers'] tbody tr:first-child > *"))
-        .startsWith("any other partition", "a function", node.nodeId(), "1");
+        .startsWith("any other partition", "FunctionHandler", node.nodeId(), "1");
     browser.awaitText("[aria-label='Recently lost sends']", "HANDLER_FAILED");
     browser.awaitText("#attention", node.nodeId() + " has lost 2 sends to the address " + MARKUP);
     assertThat(PageAudit.flaws(browser, user, "handlers")).isEmpty();

@@ -2,12 +2,12 @@ package io.borough.verticles.simulation.drill;
 
 import io.borough.Payload;
 import io.borough.impl.probe.Probes;
+import io.borough.testing.FunctionHandler;
 import io.borough.verticles.backup.PaceWalk;
 import io.borough.verticles.shard.monitor.MonitorWalk;
 import io.borough.verticles.simulation.CalmPhase;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.loop.Choices;
-import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -51,7 +51,6 @@ public final class Drills {
   }
 
   /** Starts a cluster, and runs all drills in it. */
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   public static void run(SimulatedCluster cluster) {
     Choices choices = cluster.world().choices();
     MonitorWalk.run(choices.of("the walk of monitors"));
@@ -62,8 +61,8 @@ public final class Drills {
       options.setShards(1).setRedundancy(nodes - 1).getStorage().setMinFreeBytes(DiskDrills.MIN_BYTES);
       options.getRaft().setElectionTimeoutMs(electionMs).setAuditMs(ReplicaDrills.AUDIT_MS)
           .setMaxQueuedCommands(ReadDrills.MAX_READS);
-    }).onStart(node -> Future.succeededFuture(node.borough().requestHandler(
-        request -> node.vertx().timer(Long.parseLong(request.payload().body())).map(Payload.of(null)))))
+    }).onStart(node -> FunctionHandler.deploy(node.borough(),
+        request -> node.vertx().timer(Long.parseLong(request.payload().body())).map(Payload.of(null))))
         .start(nodes);
     cluster.world().setSteady(true);
     RandomGenerator random = choices.of("drills");

@@ -24,7 +24,7 @@ export function callsPage(page) {
     return [heading('Services and tasks'), card(null, followed(page, Infinity))];
   }
   return [
-    heading('Failures of ', method ? name(method) : 'the handler function'),
+    heading('Failures of ', name(method)),
     hint(serviceOf({ pattern, kind }), ' · ', visible(kindOf({ kind: kind ?? '' }))),
     refusal('read') ?? card(null, loaded(page, () => failures(page))),
   ];

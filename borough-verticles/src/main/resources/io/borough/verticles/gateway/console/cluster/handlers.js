@@ -62,7 +62,7 @@ function figures(most) {
 
 const HANDLER_COLUMNS = [
   ['Pattern', patternOf],
-  ['Class', row => (row.class ? className(row.class) : 'a function')],
+  ['Class', row => className(row.class)],
   ['Nodes', nodesOf],
   ['Instances', row => number(sum(row.items, 'instances'))],
   ['Open requests', row => number(sum(row.items, 'openRequests'))],

@@ -15,7 +15,6 @@ import io.borough.PartitionActor;
 import io.borough.PartitionSender;
 import io.borough.Payload;
 import io.borough.ReadTurn;
-import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.StateDeclaration;
 import io.borough.Subscription;
@@ -172,12 +171,6 @@ final class FakeNode implements Borough {
 
   @Override
   public Future<Payload> request(String partition, Payload request, RequestOptions options) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  @Deprecated
-  public Borough requestHandler(Function<Request, Future<Payload>> handler) {
     throw new UnsupportedOperationException();
   }
 

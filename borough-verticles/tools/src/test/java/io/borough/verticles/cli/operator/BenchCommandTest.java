@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.testing.FunctionHandler;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.bench.Operation;
 import io.borough.verticles.cli.Run;
@@ -137,11 +138,10 @@ class BenchCommandTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Borough.requestHandler
   void aClusterThatRunsIsMeasuredOverHttp() {
     try (LocalCluster cluster = new LocalCluster(folder)) {
       Borough node = cluster.add(cluster.options(0).setHttpPort(0));
-      node.requestHandler(request -> Future.succeededFuture(request.payload()));
+      await(FunctionHandler.deploy(node, request -> Future.succeededFuture(request.payload())));
       int port = await(node.ring()).nodes().get(0).httpPort();
 
       Run run = Run.of("bench", "--url", "http://127.0.0.1:" + port, "-o", "json", "--op",
