@@ -20,7 +20,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.util.List;
@@ -81,38 +80,6 @@ public interface Borough {
    */
   static Borough create(BoroughOptions options) {
     return BoroughFactory.create(options);
-  }
-
-  /**
-   * Returns the shared node of a Vert.x. The first call makes it as {@link #create(Vertx, BoroughOptions)} does, and it
-   * ends when the Vert.x is closed. Does no I/O.
-   *
-   * @param vertx the application's Vert.x
-   * @param options the node's settings; copied
-   * @return the same object at every call, also after it was stopped
-   * @throws io.borough.error.RejectedException {@code INVALID_OPTION} when the options differ from those of the first
-   *     call, or do not fit each other; otherwise as {@link #create(Vertx, BoroughOptions)}
-   * @deprecated Deploy a {@link BoroughVerticle#BoroughVerticle(BoroughOptions) BoroughVerticle}, or call {@link
-   *     #create(Vertx, BoroughOptions)} in a {@code main}.
-   */
-  @Deprecated
-  static Borough shared(Vertx vertx, BoroughOptions options) {
-    return SharedNode.of(vertx, options);
-  }
-
-  /**
-   * Returns the shared node as {@link #shared(Vertx, BoroughOptions)} does, with the options in a {@linkplain
-   * BoroughVerticle#BoroughVerticle() configuration}. One that names no option gives the defaults.
-   *
-   * @param vertx the application's Vert.x
-   * @param config the configuration; not kept
-   * @return the same object at every call
-   * @throws io.borough.error.RejectedException {@code INVALID_OPTION} also for a bad option in the configuration
-   * @deprecated Deploy a {@link BoroughVerticle} with that configuration.
-   */
-  @Deprecated
-  static Borough shared(Vertx vertx, JsonObject config) {
-    return SharedNode.of(vertx, config);
   }
 
   /**

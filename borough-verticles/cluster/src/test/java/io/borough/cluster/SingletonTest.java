@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.BoroughVerticle;
 import io.borough.error.ErrorCode;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
@@ -185,15 +186,16 @@ class SingletonTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Borough.shared with options
   void itMovesWhenTheVertxOfAMainVerticleWithTheSharedNodeIsClosed() {
     Vertx vertx = Vertx.vertx();
     BoroughOptions options = clientOptions();
     try {
-      await(vertx.deployVerticle((Context own) -> {
-        Borough borough = Borough.shared(vertx, options);
-        BoroughSharedData shared = BoroughSharedData.create(vertx, borough, new SharedDataOptions().setLease(HOUR));
-        return borough.start(() -> shared.singleton(name, () -> new Worker("a", 0)));
+      await(vertx.deployVerticle(new BoroughVerticle(options) {
+        @Override
+        protected Future<?> deployments(Borough borough) {
+          return BoroughSharedData.create(vertx, borough, new SharedDataOptions().setLease(HOUR))
+              .singleton(name, () -> new Worker("a", 0));
+        }
       }));
       assertMovesAfter(() -> await(vertx.close()));
     } finally {

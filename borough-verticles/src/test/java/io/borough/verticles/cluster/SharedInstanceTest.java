@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.BoroughVerticle;
 import io.borough.Interceptor;
 import io.borough.Invocation;
 import io.borough.Payload;
@@ -23,7 +24,6 @@ import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
-import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Method;
@@ -42,7 +42,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three instances of a verticle have started the shared node and deployed on it, and were then undeployed. */
+/**
+ * Three instances of a verticle have started the shared node and deployed on it, and were then undeployed. Another
+ * verticle keeps the node running.
+ */
 @NodeTest
 class SharedInstanceTest {
   private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(30_000);
@@ -78,11 +81,9 @@ class SharedInstanceTest {
     }
   }
 
-  private static final class Main extends VerticleBase {
+  private static final class Main extends BoroughVerticle {
     @Override
-    @SuppressWarnings("deprecation") // Borough.shared with options
-    public Future<?> start() {
-      Borough node = Borough.shared(vertx, config());
+    protected Future<?> deployments(Borough node) {
       NODES.add(node);
       node.turns("turn/*", turn -> Future.succeededFuture(Payload.of("turn")));
       registerTask(node, new TaskOptions());
@@ -93,9 +94,9 @@ class SharedInstanceTest {
           return next.proceed();
         });
       }
-      return node.start(() -> Future.all(deployGreeters(node, "service/*"),
+      return Future.all(deployGreeters(node, "service/*"),
           node.deploy(Counted::new, new DeploymentOptions()),
-          node.deploy("handler/*", Counted::new, new DeploymentOptions())));
+          node.deploy("handler/*", Counted::new, new DeploymentOptions()));
     }
   }
 
@@ -119,15 +120,14 @@ class SharedInstanceTest {
   }
 
   @BeforeAll
-  @SuppressWarnings("deprecation") // Borough.shared with options
   static void start(@TempDir Path folder) {
     vertx = Vertx.vertx();
     assertRefused(() -> Borough.shared(vertx), ErrorCode.NOT_STARTED, "no shared node");
     config = JsonObject.of("port", 8080,
         "borough", JsonObject.of("dataDir", folder.toString(), "shards", "1", "httpPort", 0));
-    assertThat(await(Borough.shared(vertx, config).readiness()).causes()).contains("not running");
-    await(vertx.undeploy(await(
-        vertx.deployVerticle(Main::new, new DeploymentOptions().setInstances(3).setConfig(config)))));
+    String mains = await(vertx.deployVerticle(Main::new, new DeploymentOptions().setInstances(3).setConfig(config)));
+    await(vertx.deployVerticle(new BoroughVerticle(), new DeploymentOptions().setConfig(config)));
+    await(vertx.undeploy(mains));
     borough = Borough.shared(vertx);
   }
 
@@ -201,13 +201,15 @@ class SharedInstanceTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Borough.shared with options
   void otherOptionsAreRefusedByNameAndWithoutTheirValues() {
     BoroughOptions same = new BoroughOptions(config.getJsonObject("borough"));
-    assertThat(Borough.shared(vertx, same)).isSameAs(borough);
+    BoroughVerticle another = new BoroughVerticle(same);
+    await(vertx.deployVerticle(another));
+    assertThat(another.borough()).isSameAs(borough);
     same.setShards(2).getSecurity().setHttpToken("a-secret-of-some-length");
-    assertRefused(() -> Borough.shared(vertx, same), ErrorCode.INVALID_OPTION, "shards, security.httpToken: ");
-    assertThatThrownBy(() -> Borough.shared(vertx, same)).hasMessageNotContaining("a-secret");
+    Future<String> refused = vertx.deployVerticle(new BoroughVerticle(same));
+    assertRefused(() -> await(refused), ErrorCode.INVALID_OPTION, "shards, security.httpToken: ");
+    assertThat(refused.cause()).hasMessageNotContaining("a-secret");
   }
 
   @Test

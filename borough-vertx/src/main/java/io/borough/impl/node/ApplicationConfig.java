@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -31,17 +30,13 @@ public final class ApplicationConfig {
   private ApplicationConfig() {}
 
   /**
-   * Returns the options of a configuration, which are not validated against each other.
+   * Returns the options of a configuration, which are not validated against each other. Unless the configuration is
+   * empty, it must have some.
    *
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION}; the message begins with the option
    */
   static BoroughOptions read(JsonObject config) {
-    return read(config, false, LOG::warn);
-  }
-
-  /** Returns the options of a configuration that is meant for a node: unless it is empty, it must have some. */
-  static BoroughOptions readOfNode(JsonObject config) {
-    return read(config, !config.isEmpty(), LOG::warn);
+    return read(config, LOG::warn);
   }
 
   /** Returns whether a configuration has the node's object. */
@@ -86,7 +81,7 @@ public final class ApplicationConfig {
   }
 
   /** Returns the options of a configuration, and passes on a warning for each key that may be a slip. */
-  static BoroughOptions read(JsonObject config, boolean needsOptions, Consumer<String> warnings) {
+  static BoroughOptions read(JsonObject config, Consumer<String> warnings) {
     Map<String, Object> values = new LinkedHashMap<>();
     Object section = config.getValue(SECTION);
     if (section instanceof JsonObject fields) {
@@ -121,10 +116,9 @@ public final class ApplicationConfig {
       MisplacedOptions.in(config, DEFAULTS.keySet(), values.keySet()).forEach(warnings);
       return options(values, "");
     }
-    if (!needsOptions && config.fieldNames().stream().noneMatch(ApplicationConfig::isOption)) {
+    if (config.isEmpty()) {
       warnings.accept("The configuration has no object \"" + SECTION + "\" and no option, so the node has the"
           + " defaults");
-      MisplacedOptions.in(config, DEFAULTS.keySet(), Set.of()).forEach(warnings);
       return new BoroughOptions();
     }
     return options(flatten(config), ". If this is the application's whole configuration, put the node's options into"

@@ -64,7 +64,7 @@ public final class BoroughFactory {
         throw ErrorCode.INVALID_OPTION.failure("ClusteredVertx has no configuration. Vert.x's launcher has none if the"
             + " file of --conf is missing or is no valid JSON");
       }
-      return ApplicationConfig.readOfNode(own);
+      return ApplicationConfig.read(own);
     });
   }
 

@@ -66,7 +66,7 @@ public final class DeployedNode {
       ApplicationConfig.requireSection(config);
     }
     if (options == null) {
-      return ApplicationConfig.readOfNode(config);
+      return ApplicationConfig.read(config);
     }
     if (ApplicationConfig.hasSection(config)) {
       LOG.warn("The BoroughVerticle has options from its constructor, and does not read those of its configuration");

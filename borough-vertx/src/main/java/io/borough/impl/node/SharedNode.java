@@ -5,7 +5,6 @@ import io.borough.error.ErrorCode;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.Shareable;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Holds the shared node of one Vert.x. Thread: any. */
 public final class SharedNode implements Shareable {
-  private Borough node; // guarded by this, as the options are; null until the first call with options
+  private Borough node; // guarded by this, as the options are; null until the first use
   private Map<String, Object> options;
   private final List<Use> uses = new ArrayList<>(); // guarded by this, as their fields are
   private Future<Void> undeployed; // guarded by this; the stop by the last verticle, or null
@@ -24,12 +23,6 @@ public final class SharedNode implements Shareable {
   private final Queue<Use> failedUses = new ConcurrentLinkedQueue<>();
 
   private SharedNode() {}
-
-  /** Does what {@link Borough#shared(Vertx, BoroughOptions)} says. */
-  public static Borough of(Vertx vertx, BoroughOptions options) {
-    BoroughOptions own = checkedCopy(options);
-    return holder(vertx).afterPendingUses().getOrCreate(vertx, own);
-  }
 
   /** Returns the shared node for an instance of a {@link io.borough.BoroughVerticle}. */
   static Use use(Vertx vertx, BoroughOptions options) {
@@ -67,11 +60,6 @@ public final class SharedNode implements Shareable {
     }
   }
 
-  /** Does what {@link Borough#shared(Vertx, JsonObject)} says. */
-  public static Borough of(Vertx vertx, JsonObject config) {
-    return of(vertx, ApplicationConfig.read(Objects.requireNonNull(config, "config")));
-  }
-
   /** Does what {@link Borough#shared(Vertx)} says. */
   public static Borough of(Vertx vertx) {
     return holder(vertx).afterPendingUses().get();
@@ -95,16 +83,15 @@ public final class SharedNode implements Shareable {
         .toList();
     if (!different.isEmpty()) { // without the values, which may be secrets
       throw ErrorCode.INVALID_OPTION.failure(String.join(", ", different) + ": the shared node of this Vert.x was"
-          + " created with another value. Pass the same options, or call Borough.shared(vertx) without options, or"
-          + " create a second node by Borough.create");
+          + " created with another value. Give each BoroughVerticle the same options, or find that node by"
+          + " Borough.shared(vertx), or create a second node by Borough.create");
     }
     return node;
   }
 
   private synchronized Borough get() {
     if (node == null) {
-      throw ErrorCode.NOT_STARTED.failure("this Vert.x has no shared node yet: Borough.shared with options creates it,"
-          + " and so does a BoroughVerticle");
+      throw ErrorCode.NOT_STARTED.failure("this Vert.x has no shared node yet: deploy a BoroughVerticle first");
     }
     return node;
   }

@@ -23,7 +23,7 @@ class ApplicationConfigTest {
 
   private static List<String> warnings(JsonObject config) {
     List<String> warnings = new ArrayList<>();
-    ApplicationConfig.read(config, false, warnings::add);
+    ApplicationConfig.read(config, warnings::add);
     return warnings;
   }
 
@@ -76,7 +76,7 @@ class ApplicationConfigTest {
     assertThat(options.toJson()).isEqualTo(new BoroughOptions().setShards(5).toJson());
     assertThat(read("{'port': 8080, 'host': 'a', 'BOROUGH_SHARDS': 5}").toJson()).isEqualTo(options.toJson());
     assertThat(read("{'base': '/api', 'borough': {'shards': 5}}").toJson()).isEqualTo(options.toJson());
-    assertThat(read("{'PATH': '/bin', 'http.port': 1}").toJson()).isEqualTo(new BoroughOptions().toJson());
+    assertThat(read("{}").toJson()).isEqualTo(new BoroughOptions().toJson());
   }
 
   @Test
@@ -121,6 +121,7 @@ class ApplicationConfigTest {
       "{'BOROUGH_ZONE': 1.10} | zone: must be text",
       "{'borough': {'raft.fsync': true, 'raft': {'fsync': false}}} | raft.fsync: is given twice",
       "{'port': 8080, 'PATH': '/bin'} | into its object",
+      "{'PATH': '/bin', 'http.port': 1} | into its object",
       "{'dataDir': 'data', 'BOROUGH_PORT': 1} | Set borough.dataDir",
       "{'base': ['a:1'], 'BOROUGH_DATA_DIR': 'data'} | Set borough.base",
       "{'raft': {'fsync': false}, 'borough.port': 1} | Set borough.raft.fsync"})
