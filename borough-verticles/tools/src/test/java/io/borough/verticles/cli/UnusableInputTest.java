@@ -34,6 +34,7 @@ class UnusableInputTest {
     "request p -H X-Tenant:1 -H Tenant:1 -H idempotency-key:k | --header Tenant: not used",
     "backup --no-wait verify --from /no/such | --no-wait: not used",
     "node --actor a/*=First --actor a/*=Second | --actor a/*=First: not used",
+    "node --expose a=b*c --expose a=d*e | --expose a=b*c: not used",
     "node --task t=First --task u=Other --task t=Second | --task t=First: not used"
   })
   void aFlagWithoutEffectIsNamed(String line, String warning) {

@@ -35,10 +35,9 @@ public final class ExposedAddresses {
   public Future<ExposedAddress> add(String address, String pattern, BusOptions options, Consumer<String> proxyCheck) {
     Context current = Vertx.currentContext();
     Context verticle = current != null && Contexts.isDeployment(current) ? current : null;
-    if (address == null || address.isEmpty() || address.startsWith("borough.") || address.startsWith("__vertx.")) {
-      return invalid("address: is empty, or begins with \"borough.\" or \"__vertx.\": " + address);
-    } else if (!NamePattern.isValid(pattern)) {
-      return invalid("pattern: is neither a partition's name nor the beginning of names followed by *: " + pattern);
+    String flaw = flawOf(address, pattern);
+    if (flaw != null) {
+      return invalid(flaw);
     } else if (options == null) {
       return invalid("the options are null");
     } else if (verticle != null && Contexts.isClosed(verticle)) {
@@ -61,6 +60,15 @@ public final class ExposedAddresses {
     }
     return CallerContext.returning(served.<ExposedAddress>map(added)
         .recover(cause -> added.close().transform(closed -> Future.failedFuture(cause))));
+  }
+
+  /** Returns why a pattern cannot be exposed at an address, or null when both are well formed. */
+  public static String flawOf(String address, String pattern) {
+    if (address == null || address.isEmpty() || address.startsWith("borough.") || address.startsWith("__vertx.")) {
+      return "address: is empty, or begins with \"borough.\" or \"__vertx.\": " + address;
+    }
+    return NamePattern.isValid(pattern) ? null
+        : "pattern: is neither a partition's name nor the beginning of names followed by *: " + pattern;
   }
 
   /** Returns the patterns of the addresses that serve generated proxies. */

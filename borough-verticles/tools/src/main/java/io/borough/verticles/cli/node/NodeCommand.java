@@ -1,11 +1,13 @@
 package io.borough.verticles.cli.node;
 
 import io.borough.Borough;
+import io.borough.ExposedAddress;
 import io.borough.PartitionActor;
 import io.borough.RequestVerticle;
 import io.borough.Task;
 import io.borough.TaskFunction;
 import io.borough.error.RejectedException;
+import io.borough.impl.client.bus.ExposedAddresses;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
@@ -77,6 +79,11 @@ public final class NodeCommand implements Callable<Integer> {
   })
   private Map<String, String> typedTasks = Map.of();
 
+  @Option(names = "--expose", paramLabel = "ADDRESS=PARTITIONS", description = {
+    "Serves a partition's name or a pattern at an address of the event bus: 'carts=cart/*'. May be repeated."
+  })
+  private Map<String, String> exposed = Map.of();
+
   @Option(names = "--classpath", paramLabel = "JARS", description = {
     "The jars or directories that contain the handlers' classes, separated by ':'."
   })
@@ -134,7 +141,19 @@ public final class NodeCommand implements Callable<Integer> {
         throw new CommandException(ExitCodes.NODE_REFUSED, "--actor-version: no --actor has the pattern " + pattern);
       }
     }
+    for (Map.Entry<String, String> each : exposed.entrySet()) { // after the code that answers there
+      deployments.add(exposureOf(each.getKey(), each.getValue()));
+    }
     return new NodeProcess(create(options), deployments, console).run();
+  }
+
+  private static Deployment exposureOf(String address, String pattern) throws CommandException {
+    String flag = "--expose " + address + "=" + pattern;
+    String flaw = ExposedAddresses.flawOf(address, pattern);
+    if (flaw != null) {
+      throw new CommandException(ExitCodes.NODE_REFUSED, flag + ": " + flaw);
+    }
+    return new Deployment(flag, node -> node.expose(address, pattern).map(ExposedAddress::address));
   }
 
   private <T> Deployment tasksOf(String flag, Class<T> type, String name, ClassLoader loader) throws CommandException {

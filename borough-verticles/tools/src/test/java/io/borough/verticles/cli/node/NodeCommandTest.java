@@ -260,6 +260,21 @@ class NodeCommandTest {
   }
 
   @Test
+  void aMalformedAddressOrPatternIsRefusedBeforeTheNodeStarts() {
+    Map.of("borough.carts=cart/*", "address:", "=cart/*", "address:", "carts=c*t", "pattern:", "carts=", "pattern:")
+        .forEach((value, part) -> {
+          Run run = run("--expose", value);
+
+          assertThat(run.exitCode()).isEqualTo(1);
+          assertThat(run.err()).contains("--expose " + value + ": " + part).hasLineCount(1);
+        });
+    assertThat(run("--expose", "carts").err()).contains("--expose", "carts");
+    environment = Map.of("BOROUGH_EXPOSE", "carts=c*t");
+    assertThat(run().err()).contains("--expose carts=c*t: pattern:");
+    assertThat(node.done).isEmpty();
+  }
+
+  @Test
   void aVersionNeedsItsActorAndItsRange() {
     String actor = "room/*=" + CounterActor.class.getName();
 
