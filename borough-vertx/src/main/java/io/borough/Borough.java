@@ -775,8 +775,6 @@ public interface Borough {
    * <p>The address is on the bus of the calling verticle, and otherwise on this node's. It is closed when that verticle
    * is undeployed, and until then served whenever this node runs. Several instances, nodes and clients may expose it.
    *
-   * <p>The address {@code borough.<clusterName>} of every data node is deprecated in favour of this method.
-   *
    * @param address does not begin with {@code borough.}
    * @param pattern the beginning of names followed by {@code *}, or one name, which then needs no header
    * @param options copied
@@ -815,8 +813,8 @@ public interface Borough {
 
   /**
    * Adds an interceptor for the requests that this node sends: those of {@link #request} and {@link #service}, of its
-   * turns, of its gateway and of its address on the event bus. Messages, timers and the methods of {@link Partition} do
-   * not pass it.
+   * turns, of its gateway and of its exposed addresses. Messages, timers and the methods of {@link Partition} do not
+   * pass it.
    *
    * <p>The interceptor that was added first is called first, on the caller's thread, and sees the outcome last. It is
    * called once for a request, however often that is attempted, and its time counts towards the request's timeout. A

@@ -244,8 +244,6 @@ class DeployedHandlersTest {
     Future<Future<Void>> undeploying = former.called.future().map(called -> vertx.undeploy(id));
     Future<String> first = ask("next/a");
     Future<Void> undeployed = await(undeploying);
-    // The address takes this request after it has found no sends for which the handler must stay.
-    await(vertx.eventBus().request("borough.borough", null).otherwiseEmpty());
     Future<String> second = ask("next/a");
     await(ask("taken/a")); // which the dispatcher takes after it
     await(vertx.deployVerticle(new Given("next/*", Future.succeededFuture(Payload.of("new")))));

@@ -16,8 +16,8 @@ import java.util.Objects;
  * throw new HandlerException(429, "RATE_LIMITED", "three messages a second are enough");
  * }</pre>
  *
- * <p>Over HTTP the response has the status, and code, message and body as JSON. On the plain event bus the caller gets
- * a {@code ReplyException} with the number of {@link ErrorCode#HANDLER_REFUSED} and this JSON as its message.
+ * <p>Over HTTP the response has the status, and code, message and body as JSON. At an exposed address the caller gets
+ * a {@code ReplyException} with the status as its code and this JSON as its message.
  * A caller of an earlier version gets {@code HANDLER_FAILED} or {@code TURN_FAILED}.
  *
  * <p>What the failure means, and whether the request may be sent again, is said by the application. Borough itself does

@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.bus.NodeBus;
@@ -18,8 +19,8 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
-import io.borough.impl.transport.bus.BusProtection;
 import io.borough.impl.transport.bus.OverHazelcast;
+import io.borough.impl.transport.bus.SharedConsumers;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.info.Health;
 import io.borough.info.NodeState;
@@ -349,9 +350,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     return data.parts().deploy(Work.REQUESTS, dispatcher)
         .compose(deployed -> machine.hasPorts() ? data.parts().deploy(links) : Future.succeededFuture())
         .compose(deployed -> data.parts().deploy(erasures))
-        .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(client.bus(),
-            BusProtection.suffices(data.network().vertx(), options.getSecurity()))))
         .compose(deployed -> {
+          prepareAddresses(data.network().vertx());
           SplitMetrics splits = new SplitMetrics(client.routes(), this::ringOrNull);
           BusyThreads threads = new BusyThreads(machine, client.ticker(), data.parts(), application.registry(),
               application.handlers(), data.stores());
@@ -373,6 +373,16 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
               : deployGateway(data, operations)
                   .map(gateway -> new Front(data, dispatcher, gateway.port(), gateway.probes(), figures, links));
         });
+  }
+
+  /**
+   * Gives the exposed addresses an event loop of the node, because they would otherwise get that of the first code that
+   * exposes one, which may block it. A stop closes them before the dispatcher.
+   */
+  private void prepareAddresses(Vertx vertx) {
+    Contexts.call(SeparateEventLoops.forWork(Work.OTHER, () -> CallerContext.ofNode(vertx)),
+        SharedConsumers.of(vertx)::context);
+    resources.add(client.bus()::closeAddresses);
   }
 
   private GatewayOperations operationsOf(Data data, NodeGauges gauges) {

@@ -2,7 +2,6 @@ package io.borough.verticles.cluster;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
@@ -18,10 +17,7 @@ import io.borough.verticles.net.FreePorts;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBusOptions;
-import io.vertx.core.eventbus.ReplyException;
-import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
@@ -111,18 +107,6 @@ class CertificatesOnTheBusTest {
     await(node.start().compose(up -> node.partition("p").put(KEY, VALUE)));
 
     assertThat(await(node.ring()).nodes().getFirst().busPort()).isPositive();
-  }
-
-  @Test
-  void aNodeOnSocketsGivesAnOpenBusNoAddressOfAllPartitions() {
-    Vertx vertx = members.start();
-    await(track(Borough.create(vertx, options().setTransport(Transport.SOCKETS).setSecurity(security))).start());
-
-    Future<?> request =
-        vertx.eventBus().request("borough.borough", VALUE, new DeliveryOptions().addHeader("partition", "p"));
-
-    assertThatThrownBy(request::await).isInstanceOfSatisfying(ReplyException.class,
-        failure -> assertThat(failure.failureType()).isEqualTo(ReplyFailure.NO_HANDLERS));
   }
 
   private EventBusOptions mutualTls() {

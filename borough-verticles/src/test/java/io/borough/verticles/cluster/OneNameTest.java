@@ -75,17 +75,18 @@ class OneNameTest {
     return new HttpApi("http://127.0.0.1:" + port).send("GET", "/health/ready", null);
   }
 
-  private static Future<String> ask(Vertx vertx, String address, String... header) {
+  private static Future<String> ask(Vertx vertx, String... header) {
     DeliveryOptions options = new DeliveryOptions().addHeader("partition", "p");
     if (header.length > 0) {
       options.addHeader("cluster", header[0]);
     }
-    return vertx.eventBus().<String>request(address, "?", options).map(reply -> reply.body());
+    return vertx.eventBus().<String>request("whose", "?", options).map(reply -> reply.body());
   }
 
   private static void assertRefused(Future<String> answer, String... words) {
     assertThatThrownBy(() -> await(answer)).isInstanceOfSatisfying(ReplyException.class, failure ->
-        assertThat(failure.failureCode()).isEqualTo(ErrorCode.WRONG_CLUSTER.number())).hasMessageContainingAll(words);
+        assertThat(failure.failureCode()).isEqualTo(ErrorCode.WRONG_CLUSTER.failure("").httpStatus()))
+        .hasMessageContaining("WRONG_CLUSTER").hasMessageContainingAll(words);
   }
 
   /** As when a node of another cluster comes to the port where this one's lost node is still looked for. */
@@ -134,17 +135,17 @@ class OneNameTest {
     assertHas(other, "b");
     assertThat(await(ours.ring()).nodes()).hasSize(1);
 
-    assertRefused(ask(vertx, "borough." + NAME), own, theirs);
-    assertThat(await(ask(vertx, "borough." + NAME + "." + own))).isEqualTo("a");
-    assertThat(await(ask(vertx, "borough." + NAME + "." + theirs))).isEqualTo("b");
-    assertRefused(ask(vertx, "borough." + NAME + "." + own, theirs), own, theirs);
+    await(Future.all(ours.expose("whose", "p"), other.expose("whose", "p")));
+    assertThat(await(ask(vertx, own))).isEqualTo("a");
+    assertThat(await(ask(vertx, theirs))).isEqualTo("b");
 
     Borough empty = Borough.create(vertx, options("c").setStartTimeoutMs(1_500));
     assertThat(failureOfJoining(empty)).isInstanceOf(BoroughException.class)
         .hasMessageContaining("found 2 clusters of one name");
     await(other.stop());
     Awaitility.await().until(() -> ready(ours).status() == 200);
-    assertThat(await(ask(vertx, "borough." + NAME))).isEqualTo("a");
+    assertThat(await(ask(vertx))).isEqualTo("a");
+    assertRefused(ask(vertx, theirs), own, theirs);
     assertHas(ours, "a");
 
     Borough again = Borough.create(vertx, options("b"));

@@ -11,7 +11,6 @@ import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -255,30 +254,32 @@ class RequestsTest {
     await(WATCHING.remove().cancelled());
   }
 
-  /** A verticle that has never heard of Borough asks over the address that is its contract. */
+  /** A verticle that has never heard of Borough asks at an exposed address. */
   @Test
   void thePlainEventBusWorksWithoutBorough() {
     var first = await(cluster.node(0).ring()).nodes().get(0);
+    await(cluster.node(0).expose("all", "*"));
     OwnVertx own = new OwnVertx(new BoroughOptions());
     var vertx = await(own.open(0, 0, List.of(first.host() + ":" + first.port())));
     try {
       DeliveryOptions options = new DeliveryOptions().addHeader("partition", name()).addHeader("x-a", "b");
-      var reply = await(vertx.eventBus().<Object>request("borough.borough", new JsonObject().put("q", 1), options));
+      var reply = await(vertx.eventBus().<Object>request("all", new JsonObject().put("q", 1), options));
       assertThat(reply.body()).isEqualTo(new JsonObject().put("q", 1));
       assertThat(reply.headers().get("x-a")).isEqualTo("b");
-      assertThat(await(vertx.eventBus().<Object>request("borough.borough", "text", options)).body()).isEqualTo("text");
-      assertThatThrownBy(() -> await(vertx.eventBus().request("borough.borough", "text")))
-          .isInstanceOfSatisfying(ReplyException.class,
-              e -> assertThat(e.failureCode()).isEqualTo(ErrorCode.INVALID_ARGUMENT.number()));
+      assertThat(await(vertx.eventBus().<Object>request("all", "text", options)).body()).isEqualTo("text");
+      assertThatThrownBy(() -> await(vertx.eventBus().request("all", "text")))
+          .hasMessageContaining("INVALID_ARGUMENT")
+          .isInstanceOfSatisfying(ReplyException.class, e -> assertThat(e.failureCode()).isEqualTo(400));
       options.addHeader("do", "fail");
-      assertThatThrownBy(() -> await(vertx.eventBus().request("borough.borough", "text", options)))
-          .isInstanceOfSatisfying(ReplyException.class,
-              e -> assertThat(e.failureCode()).isEqualTo(ErrorCode.HANDLER_FAILED.number()));
+      assertThatThrownBy(() -> await(vertx.eventBus().request("all", "text", options)))
+          .hasMessageContaining("HANDLER_FAILED")
+          .isInstanceOfSatisfying(ReplyException.class, e -> assertThat(e.failureCode()).isEqualTo(500));
       options.getHeaders().set("do", "answer");
-      assertThatThrownBy(() -> await(vertx.eventBus().request("borough.borough", "text", options)))
-          .satisfies(e -> assertThat(((HandlerException) Failures.of(e)).toJson()).isEqualTo(RATE_LIMITED));
+      assertThatThrownBy(() -> await(vertx.eventBus().request("all", "text", options)))
+          .satisfies(e -> assertThat(new JsonObject(e.getMessage())).isEqualTo(RATE_LIMITED))
+          .isInstanceOfSatisfying(ReplyException.class, e -> assertThat(e.failureCode()).isEqualTo(429));
       options.getHeaders().set("do", "id").set("Idempotency-Key", "order-1");
-      assertThat(await(vertx.eventBus().request("borough.borough", "text", options)).body()).isEqualTo("order-1");
+      assertThat(await(vertx.eventBus().request("all", "text", options)).body()).isEqualTo("order-1");
     } finally {
       await(own.close());
     }

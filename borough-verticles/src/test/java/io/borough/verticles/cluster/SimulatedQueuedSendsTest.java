@@ -40,7 +40,8 @@ class SimulatedQueuedSendsTest {
   @ValueSource(ints = {1, 3})
   void aLeaderThatStopsFinishesItsSends(int nodes) {
     SimulatedNode leader = start(nodes, BoroughOptions.DEFAULT_STOP_TIMEOUT_MS, this::handle);
-    sendAll(leader, "borough.borough", borough -> Future.succeededFuture());
+    cluster.await(leader.call(borough -> borough.expose("logs", "log/*")));
+    sendAll(leader, "logs", borough -> Future.succeededFuture());
     cluster.await(leader.stop());
 
     assertAllAreHandledOnce();
@@ -88,7 +89,8 @@ class SimulatedQueuedSendsTest {
   }
 
   private void assertStopsSoon(SimulatedNode node) {
-    sendAll(node, "borough.borough", borough -> Future.succeededFuture());
+    cluster.await(node.call(borough -> borough.expose("logs", "log/*")));
+    sendAll(node, "logs", borough -> Future.succeededFuture());
     Future<Void> stopped = node.stop();
     cluster.runFor(Duration.ofSeconds(20));
     assertThat(stopped.succeeded()).isTrue();

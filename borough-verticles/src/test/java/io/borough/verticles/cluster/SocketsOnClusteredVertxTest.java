@@ -74,7 +74,6 @@ class SocketsOnClusteredVertxTest {
     List<String> lines = IntStream.range(0, 20).mapToObj(number -> "line " + number).toList();
     nodes.forEach(node -> await(node.expose("logs", "log/*")));
     awaitAnswers("logs");
-    awaitAnswers("borough.borough");
 
     lines.forEach(line -> plain.eventBus().publish("logs", line, TO_LOG));
     Awaitility.await().atMost(Futures.PATIENCE).until(() -> handled.containsAll(lines));

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hazelcast.config.Config;
 import io.borough.Payload;
-import io.borough.error.ErrorCode;
 import io.borough.testing.FunctionHandler;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
@@ -17,6 +16,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
 import io.vertx.spi.cluster.hazelcast.ConfigUtil;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
@@ -40,6 +40,7 @@ class StockVertxTest {
     cluster = new LocalCluster(folder).onDefaultTransport().withShards(1).start(1);
     await(FunctionHandler.deploy(cluster.node(0), request -> Future.succeededFuture(
         Payload.of(request.payload().<JsonObject>body().put("partition", request.partition().name())))));
+    await(cluster.node(0).expose("pages", "visits*"));
     application = await(join());
   }
 
@@ -66,7 +67,7 @@ class StockVertxTest {
 
   @Test
   void itAsksAHandlerOfAPartition() {
-    JsonObject reply = await(application.eventBus().<JsonObject>request("borough.borough",
+    JsonObject reply = await(application.eventBus().<JsonObject>request("pages",
         new JsonObject().put("page", "/"), new DeliveryOptions().addHeader("partition", "visits"))).body();
 
     assertThat(reply).isEqualTo(new JsonObject().put("page", "/").put("partition", "visits"));
@@ -74,8 +75,17 @@ class StockVertxTest {
 
   @Test
   void itHearsWhyItsRequestIsRefused() {
-    assertThatThrownBy(() -> await(application.eventBus().request("borough.borough", new JsonObject())))
-        .isInstanceOfSatisfying(ReplyException.class, failure ->
-            assertThat(failure.failureCode()).isEqualTo(ErrorCode.INVALID_ARGUMENT.number()));
+    assertThatThrownBy(() -> await(application.eventBus().request("pages", new JsonObject())))
+        .hasMessageContaining("INVALID_ARGUMENT")
+        .isInstanceOfSatisfying(ReplyException.class, failure -> assertThat(failure.failureCode()).isEqualTo(400));
+  }
+
+  @Test
+  void theClustersNameIsNoAddress() {
+    DeliveryOptions toVisits = new DeliveryOptions().addHeader("partition", "visits");
+
+    assertThatThrownBy(() -> await(application.eventBus().request("borough.borough", new JsonObject(), toVisits)))
+        .isInstanceOfSatisfying(ReplyException.class,
+            failure -> assertThat(failure.failureType()).isEqualTo(ReplyFailure.NO_HANDLERS));
   }
 }

@@ -5,6 +5,7 @@ import static io.borough.testing.Futures.failureCode;
 import static io.borough.testing.Ids.nodeId;
 import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.PartitionSender;
 import io.borough.Payload;
@@ -25,6 +26,7 @@ import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
+import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.AdjustableTicker;
 import io.borough.testing.FunctionHandler;
@@ -32,14 +34,12 @@ import io.borough.testing.Futures;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.admission.RequestLimit;
-import io.borough.verticles.node.EventBusBridgeVerticle;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.junit5.VertxExtension;
 import java.io.ByteArrayOutputStream;
@@ -345,9 +345,9 @@ class RequestDispatcherVerticleTest {
   /** Read to an end that never comes, it would cost both nodes for as long as they live. */
   @Test
   void theStreamsOfAReplyOverThePlainBusAreGivenUp() {
-    await(vertx.deployVerticle(new EventBusBridgeVerticle(client.bus(), true)));
-    DeliveryOptions options = new DeliveryOptions().addHeader("partition", "orders");
-    assertThat(await(vertx.eventBus().<String>request("borough.borough", "stream", options)).body()).isEqualTo("body");
+    await(client.exposed().add("desk", "orders", new BusOptions(), pattern -> { }));
+    assertThatThrownBy(() -> await(vertx.eventBus().request("desk", "stream")))
+        .hasMessageContainingAll("UNREADABLE_REPLY", "[endless]");
     Awaitility.await().until(() -> client.streams().stats().sending() + client.streams().stats().receiving() == 0);
   }
 

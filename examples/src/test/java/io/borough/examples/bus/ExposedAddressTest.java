@@ -81,7 +81,6 @@ class ExposedAddressTest {
   private static final Map<String, String> PRINCIPALS = new ConcurrentHashMap<>();
   private static final Map<String, List<Object>> SEEN = new ConcurrentHashMap<>();
   private static final Map<String, Promise<Void>> GATES = new ConcurrentHashMap<>();
-  private static volatile String clusterName;
 
   private Borough node;
   private Vertx vertx;
@@ -184,7 +183,7 @@ class ExposedAddressTest {
 
   @Configure
   static void configure(BoroughOptions options, TestNode node) {
-    clusterName = options.setHttpPort(0).getClusterName();
+    options.setHttpPort(0);
   }
 
   @Deploy
@@ -344,7 +343,6 @@ class ExposedAddressTest {
     for (Object body : List.of(nested(1_100), JsonObject.of("a", nested(1_100)))) {
       assertFails("echo", body, to("echo/deep"), 400, "INVALID_ARGUMENT");
       assertFails("forms", body, action("keep"), 400, "INVALID_ARGUMENT");
-      assertFails("borough." + clusterName, body, to("echo/deep"), ErrorCode.INVALID_ARGUMENT.number(), "nested");
     }
     assertThat(seen("echo/deep")).isEmpty();
   }

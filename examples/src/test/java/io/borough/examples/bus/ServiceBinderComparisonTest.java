@@ -55,7 +55,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServiceBinderComparisonTest {
   private static final Set<String> SERVED = new HashSet<>();
   private static URLClassLoader classes;
-  private static volatile String clusterName;
 
   private Borough node;
   private Vertx vertx;
@@ -64,7 +63,7 @@ class ServiceBinderComparisonTest {
 
   @Configure
   static void configure(BoroughOptions options, TestNode node) {
-    clusterName = options.setHttpPort(0).getClusterName();
+    options.setHttpPort(0);
   }
 
   @BeforeAll
@@ -187,12 +186,8 @@ class ServiceBinderComparisonTest {
     assertThat(post.getResponseCode()).isEqualTo(500);
     String overHttp = new String(post.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
     post.disconnect();
-    String overBus = refusalOf(vertx.eventBus().request("borough." + clusterName, JsonArray.of(404),
-        new DeliveryOptions().addHeader("partition", "Echo").addHeader(ServiceActor.METHOD, "refuse")
-            .addHeader("borough-bus-call", "exposed")));
 
-    assertThat(List.of(overHttp, overBus)).allSatisfy(text ->
-        assertThat(text).contains("no fig").doesNotContain("debugInfo"));
+    assertThat(overHttp).contains("no fig").doesNotContain("debugInfo");
   }
 
   @Test

@@ -212,8 +212,18 @@ class IdentityTest {
 
   @Test
   void theEventBusNamesNoPrincipalAndReachesNoInternalMethod() {
-    assertThat(await(overBus("write", null))).hasToString("[\"nobody\"]");
+    await(cluster.node(0).borough().expose("witnesses", "witness/*"));
+
+    assertThat(await(overBus("write", null))).isEqualTo("nobody");
     assertThat(failureOf(overBus("note", JsonArray.of("x")))).contains("UNKNOWN_METHOD");
+    for (int i = 0; i < POSING.size(); i += 2) {
+      Future<Object> posing = overBus("write", null, POSING.get(i), POSING.get(i + 1));
+      if (POSING.get(i).startsWith("Borough-")) {
+        assertThat(failureOf(posing)).contains("INVALID_ARGUMENT");
+      } else {
+        assertThat(await(posing)).isEqualTo("nobody");
+      }
+    }
   }
 
   @Test
@@ -436,12 +446,13 @@ class IdentityTest {
         .compose(request -> request.send().compose(HttpClientResponse::body)).map(Object::toString);
   }
 
-  private Future<Object> overBus(String method, JsonArray arguments) {
+  private Future<Object> overBus(String method, JsonArray arguments, String... header) {
     DeliveryOptions options = new DeliveryOptions().addHeader("partition", "witness/bus")
-        .addHeader(ServiceActor.METHOD, method).addHeader("timeoutMs", "1m");
-    IntStream.range(0, POSING.size() / 2).forEach(i -> options.addHeader(POSING.get(2 * i), POSING.get(2 * i + 1)));
-    String address = "borough." + await(cluster.borough().ring()).clusterName();
-    return cluster.node(0).vertx().eventBus().request(address, arguments, options).map(reply -> reply.body());
+        .addHeader("action", method).addHeader("timeoutMs", "1m");
+    if (header.length > 0) {
+      options.addHeader(header[0], header[1]);
+    }
+    return cluster.node(0).vertx().eventBus().request("witnesses", arguments, options).map(reply -> reply.body());
   }
 
   private HttpResponse<String> call(String token, String partition, String method, List<String> headers)

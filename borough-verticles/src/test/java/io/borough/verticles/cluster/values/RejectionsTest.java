@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.ExposedAddress;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Request;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -45,6 +47,7 @@ public class RejectionsTest {
 
   @RegisterExtension
   private static ServiceNode node = new ServiceNode();
+  private static ExposedAddress address;
 
   private static final Map<String, Function<Partition, Future<?>>> LEAKS = Map.ofEntries(
       Map.entry("a stale revision", partition -> partition.compareAndPut(KEY, KEY, 999)),
@@ -57,7 +60,7 @@ public class RejectionsTest {
       Map.entry("an iterator", partition -> partition.iterator(new ScanOptions()).seek(null).next()),
       Map.entry("a transaction", partition -> partition.transact(each -> each.get(null))),
       Map.entry("a list", partition -> partition.transact(each -> each.list(null))),
-      Map.entry("the plain bus", partition -> node.vertx().eventBus().request("borough.borough", "no partition")
+      Map.entry("the plain bus", partition -> node.vertx().eventBus().request("rejections", "no partition")
           .recover(cause -> Future.failedFuture(Failures.of(cause)))),
       Map.entry("a service", partition -> Future.succeededFuture(node.borough().service(List.class, "p"))),
       Map.entry("an option", partition -> Future.succeededFuture(new ActorOptions().setIdleMs(0))),
@@ -103,6 +106,12 @@ public class RejectionsTest {
   @BeforeAll
   static void deploy() {
     await(FunctionHandler.deploy(node.borough(), RejectionsTest::handle));
+    address = await(node.borough().expose("rejections", "p*"));
+  }
+
+  @AfterAll
+  static void closeAddress() {
+    await(address.close());
   }
 
   @ParameterizedTest
@@ -115,8 +124,9 @@ public class RejectionsTest {
     assertThat(answer.status()).isEqualTo(status);
     assertThat(answer.body()).contains(code.name(), "not this");
     DeliveryOptions options = new DeliveryOptions().addHeader("partition", "p");
-    assertThatThrownBy(() -> await(node.vertx().eventBus().request("borough.borough", code.name(), options)))
-        .isInstanceOfSatisfying(ReplyException.class, e -> assertThat(e.failureCode()).isEqualTo(code.number()));
+    assertThatThrownBy(() -> await(node.vertx().eventBus().request("rejections", code.name(), options)))
+        .hasMessageContainingAll(code.name(), "not this")
+        .isInstanceOfSatisfying(ReplyException.class, e -> assertThat(e.failureCode()).isEqualTo(status));
   }
 
   @Test

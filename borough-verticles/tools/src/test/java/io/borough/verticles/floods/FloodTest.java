@@ -60,7 +60,7 @@ class FloodTest {
   @BeforeAll
   static void start() throws IOException {
     cluster = new ForkedCluster(folder, "--handler", "large=" + FrozenClient.LargeReplies.class.getName(),
-        "--actor", "actor*=" + FrozenClient.LargeReads.class.getName());
+        "--actor", "actor*=" + FrozenClient.LargeReads.class.getName(), "--expose", "large=large");
     BoroughOptions options = new BoroughOptions();
     if (SECURE) {
       Certificates authority = new Certificates(folder.resolve("ca"));

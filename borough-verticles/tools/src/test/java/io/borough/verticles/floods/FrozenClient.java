@@ -74,9 +74,9 @@ public final class FrozenClient {
     Vertx vertx = await(client.partition("large").get(Buffer.buffer("k0")).map(got -> Vertx.currentContext().owner()));
     if (Boolean.getBoolean("plain")) {
       DeliveryOptions toLarge = new DeliveryOptions().addHeader("partition", "large");
-      await(vertx.eventBus().request("borough.borough", "", toLarge));
+      await(vertx.eventBus().request("large", "", toLarge));
       for (int i = 0; i < PLAIN_REQUESTS; i++) {
-        vertx.eventBus().request("borough.borough", i % 2 == 0 ? "" : "later", toLarge);
+        vertx.eventBus().request("large", i % 2 == 0 ? "" : "later", toLarge);
       }
     } else {
       for (int i = 0; i < GETS; i++) {

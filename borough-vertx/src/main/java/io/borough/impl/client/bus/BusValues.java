@@ -27,16 +27,9 @@ final class BusValues {
   private BusValues() {}
 
   /** Returns whether a body is the same to every event bus and every payload. */
-  static boolean isStandard(Object body) {
+  private static boolean isStandard(Object body) {
     return body == null || body instanceof Buffer || body instanceof String || body instanceof JsonObject
         || body instanceof JsonArray;
-  }
-
-  /** Returns whether the application has registered a body's class with Borough. Throws when it is no body at all. */
-  static boolean isRegistered(Object body) {
-    BodyCodec.contentType(body);
-    BodyCodec.Encoded encoded = BodyCodec.encode(body);
-    return encoded.kind() == BodyCodec.KIND_TYPED && !encoded.typeName().startsWith(BusTypes.PREFIX);
   }
 
   /** Returns a request with a copy of a body, for the method that the header {@code action} names. */

@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Serves addresses of one dialect for one node. Each message that it takes ends once: a request with a reply or a
- * failure, and a send with its effect or in the {@link SendFailures}.
+ * Serves one exposed address for one node. Each message that it takes ends once: a request with a reply or a failure,
+ * and a send with its effect or in the {@link SendFailures}.
  *
  * <p>Thread: the context of the shared consumers. The methods that return a future may be called on any thread.
  */
@@ -42,44 +42,49 @@ final class Endpoint implements SharedConsumers.Receiver {
   private static final long REPLY_MS = 500;
 
   private final BusHost host;
-  private final Dialect dialect;
+  private final ExposedDialect dialect;
   private final BusOptions options;
   private final SendFailures failures;
   private final SharedConsumers consumers;
   private final Context context;
   private final PlainReplies replies;
   private final SendQueue queue;
-  private final Map<String, Future<Void>> addresses = new LinkedHashMap<>();
   private final Map<Message<?>, Promise<Void>> open = new LinkedHashMap<>(); // the queue and the router bound it
   private final Map<Future<Boolean>, String> openSends = new LinkedHashMap<>(); // with their partitions
   private final Set<Message<?>> sentOnce = new HashSet<>(); // open sends to handlers, unless they are repeated
+  private String address; // null unless it is served
   private Future<Void> withdrawn; // null while the endpoint wants messages
   private boolean refusing;
   private volatile int queuedSends; // the size of openSends, for other threads
 
-  Endpoint(Vertx vertx, BusHost host, Dialect dialect, BusOptions options, SendMemory sends, SendFailures failures) {
+  Endpoint(Vertx vertx, BusHost host, String pattern, BusOptions options, SendMemory sends, SendFailures failures) {
     this.host = host;
-    this.dialect = dialect;
+    this.dialect = new ExposedDialect(host, vertx.eventBus(), pattern, options);
     this.options = options;
     this.failures = failures;
     this.consumers = SharedConsumers.of(vertx);
     this.context = consumers.context();
-    this.replies = new PlainReplies(vertx, host.budget(), host.refusals(), dialect::failureCode, dialect::failureText);
+    this.replies = new PlainReplies(vertx, host.budget(), host.refusals());
     this.queue = new SendQueue(context, host, options, sends);
   }
 
-  /** Serves an address, unless it does so already. */
-  Future<Void> listen(String address) {
-    return onContext(() -> withdrawn != null || refusing ? Future.failedFuture(stopped())
-        : addresses.computeIfAbsent(address, name -> consumers.add(name, this)));
+  /** Serves the address. Called once. */
+  Future<Void> listen(String name) {
+    return onContext(() -> {
+      if (withdrawn != null || refusing) {
+        return Future.failedFuture(stopped());
+      }
+      Future<Void> added = consumers.add(name, this);
+      address = name;
+      return added;
+    });
   }
 
   /** Directs further messages elsewhere, and waits until no more come. The endpoint still serves. */
   Future<Void> withdraw() {
     return onContext(() -> {
       if (withdrawn == null) {
-        withdrawn = within(FINISH_MS,
-            Future.join(addresses.keySet().stream().map(each -> consumers.withdraw(each, this)).toList()));
+        withdrawn = within(FINISH_MS, address == null ? Future.succeededFuture() : consumers.withdraw(address, this));
       }
       return withdrawn;
     });
@@ -99,16 +104,16 @@ final class Endpoint implements SharedConsumers.Receiver {
     })).transform(finished -> close());
   }
 
-  /** Fails the open messages, and unregisters the addresses. */
+  /** Fails the open messages, and unregisters the address. */
   Future<Void> close() {
     return onContext(() -> {
       refusing = true;
       queue.close(stopped());
       BoroughException lost = ErrorCode.CONNECTION_LOST.failure("the address was closed before the outcome was known");
       List.copyOf(open.keySet()).forEach(message -> end(message, Future.failedFuture(lost)));
-      List<Future<Void>> removed = addresses.keySet().stream().map(each -> consumers.remove(each, this)).toList();
-      addresses.clear();
-      return within(FINISH_MS, Future.join(removed));
+      Future<Void> removed = address == null ? Future.succeededFuture() : consumers.remove(address, this);
+      address = null;
+      return within(FINISH_MS, removed);
     }).otherwiseEmpty(); // a closed Vert.x has no consumers
   }
 
@@ -197,8 +202,8 @@ final class Endpoint implements SharedConsumers.Receiver {
 
   private long timeoutOf(Message<?> request) {
     long waitsMs = MessageInternals.sendTimeoutMs(context.owner().eventBus(), request);
-    return waitsMs == DeliveryOptions.DEFAULT_TIMEOUT ? dialect.requestTimeoutMs()
-        : Math.max(dialect.requestTimeoutMs(), Math.min(waitsMs - REPLY_MS, RequestOptions.MAX_TIMEOUT_MS));
+    return waitsMs == DeliveryOptions.DEFAULT_TIMEOUT ? options.getTimeoutMs()
+        : Math.max(options.getTimeoutMs(), Math.min(waitsMs - REPLY_MS, RequestOptions.MAX_TIMEOUT_MS));
   }
 
   private void end(Message<?> message, AsyncResult<Payload> outcome) {

@@ -17,24 +17,21 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import java.util.List;
 
-/** An address of one pattern. It trusts no header of its senders, and a failure's code is its HTTP status. */
-record ExposedDialect(BusHost host, EventBus bus, String pattern, BusOptions settings) implements Dialect {
+/**
+ * How the messages at the address of a pattern become requests, and their outcomes replies. It trusts no header of its
+ * senders. A method refuses by throwing.
+ */
+record ExposedDialect(BusHost host, EventBus bus, String pattern, BusOptions settings) {
   private static final String OWN_PREFIX = "borough-";
   private static final List<String> SINGLE = List.of(BusRequest.PARTITION, BusRequest.ACTION, BusRequest.TIMEOUT,
       BusRequest.CLUSTER, BusRequest.REQUEST_ID, BridgeTickets.HEADER);
 
-  @Override
-  public String serves() {
+  /** Says what the address serves. */
+  String serves() {
     return pattern + " of the cluster " + host.clusterName() + " with " + settings.toJson();
   }
 
-  @Override
-  public long requestTimeoutMs() {
-    return settings.getTimeoutMs();
-  }
-
-  @Override
-  public BusRequest read(Message<?> message, RequestOptions options) {
+  BusRequest read(Message<?> message, RequestOptions options) {
     MultiMap headers = message.headers();
     checkHeaders(headers);
     String partition = BridgeTickets.partitionOf(pattern, headers.get(BusRequest.PARTITION));
@@ -79,28 +76,19 @@ record ExposedDialect(BusHost host, EventBus bus, String pattern, BusOptions set
     }
   }
 
-  @Override
-  public Object reply(Message<?> message, Payload reply, DeliveryOptions options) {
+  /** Returns the body of the reply to a message, and sets its options, which have the payload's headers. */
+  Object reply(Message<?> message, Payload reply, DeliveryOptions options) {
     if (!reply.streamNames().isEmpty()) {
-      throw Dialect.hasStreams(reply);
+      throw ErrorCode.UNREADABLE_REPLY.failure("the request has run, but its reply has the streams "
+          + reply.streamNames() + ", which the event bus cannot carry: use Borough.request");
     }
     return BusValues.reply(bus, message, reply, options);
   }
 
-  @Override
-  public ReplyException ownFailure(Message<?> message, BoroughException failure) {
+  /** Returns what a service has failed with, if the sender gets that in the place of the status and JSON; or null. */
+  ReplyException ownFailure(Message<?> message, BoroughException failure) {
     // Only the option tells that a sender in another process has the codec of the exception.
     return ServiceExceptions.ofRefusal(failure, bus,
         settings.isGeneratedProxies() || !MessageInternals.isRemote(message));
-  }
-
-  @Override
-  public int failureCode(BoroughException failure) {
-    return failure.httpStatus();
-  }
-
-  @Override
-  public String failureText(BoroughException failure) {
-    return failure.toJson().encode();
   }
 }

@@ -1,7 +1,6 @@
 package io.borough.impl.client.bus;
 
 import io.borough.PartitionSender;
-import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.memory.MemoryPlan;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** The addresses and senders of a node or a client, from one start to its stop. Thread: any. */
 public final class NodeBus {
@@ -30,16 +28,14 @@ public final class NodeBus {
   private final SendMemory sends;
   private final SendFailures failures;
   private final Map<Endpoint, Runnable> endpoints = new LinkedHashMap<>(); // with what each releases; guarded by this
-  private final List<Runnable> releases;
+  private final Runnable releaseOwnBus;
   private boolean closed; // guarded by this
 
   public NodeBus(BusHost host) {
     this.host = host;
     this.failures = new SendFailures(host.ticker());
     this.sends = new SendMemory(host.budget().account(MemoryPlan.BUS_SENDS_SHARE));
-    String ofCluster = new ClusterDialect(host).address();
-    this.releases = List.of(use(host.vertx()),
-        SharedConsumers.of(host.vertx()).keepOrder(address -> isOfCluster(address, ofCluster)));
+    this.releaseOwnBus = use(host.vertx());
   }
 
   /** Uses the codecs of a Vert.x and heals its bus, until the returned task is run. */
@@ -47,24 +43,6 @@ public final class NodeBus {
     List<Runnable> uses = List.of(
         BusTypes.use(MessageInternals.defaultCodecs(vertx.eventBus())), SharedConsumers.of(vertx).keepHealed());
     return () -> uses.forEach(Runnable::run);
-  }
-
-  private boolean isOfCluster(String address, String ofCluster) {
-    String id = host.membership().clusterId();
-    return address.equals(ofCluster) || address.length() == ofCluster.length() + 1 + id.length()
-        && address.equals(ofCluster + "." + id);
-  }
-
-  /** Serves {@code borough.<clusterName>}, and the address with the cluster's id as soon as that is known. */
-  public synchronized Future<?> serveCluster() {
-    ClusterDialect dialect = new ClusterDialect(host);
-    Endpoint endpoint = new Endpoint(host.vertx(), host, dialect, new BusOptions(), sends, failures);
-    endpoints.put(endpoint, () -> { });
-    AtomicBoolean hasId = new AtomicBoolean();
-    Supplier<Future<Void>> listenById = () -> host.membership().clusterId().isEmpty() || hasId.getAndSet(true)
-        ? Future.succeededFuture() : endpoint.listen(dialect.address() + "." + host.membership().clusterId());
-    host.membership().onChange(changed -> listenById.get());
-    return CallerContext.returning(Future.all(listenById.get(), endpoint.listen(dialect.address())));
   }
 
   /**
@@ -77,8 +55,7 @@ public final class NodeBus {
       return null;
     }
     Vertx vertx = given == null ? host.vertx() : given;
-    Dialect dialect = new ExposedDialect(host, vertx.eventBus(), pattern, options);
-    Endpoint endpoint = new Endpoint(vertx, host, dialect, options, sends, failures);
+    Endpoint endpoint = new Endpoint(vertx, host, pattern, options, sends, failures);
     endpoints.put(endpoint, use(vertx));
     return endpoint;
   }
@@ -153,7 +130,7 @@ public final class NodeBus {
 
   /** Closes the addresses, and leaves the bus as the node has found it. */
   public Future<Void> close() {
-    releases.forEach(Runnable::run);
+    releaseOwnBus.run();
     return closeAddresses();
   }
 

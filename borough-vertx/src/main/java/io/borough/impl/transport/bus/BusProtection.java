@@ -11,11 +11,6 @@ import io.vertx.core.http.ClientAuth;
 public final class BusProtection {
   private BusProtection() {}
 
-  /** Returns whether a node's data may cross the event bus of a Vert.x. */
-  public static boolean suffices(Vertx vertx, SecurityOptions security) {
-    return gapOf(vertx, security) == null;
-  }
-
   /**
    * Checks the Vert.x of a node or a client whose transport is the event bus.
    *

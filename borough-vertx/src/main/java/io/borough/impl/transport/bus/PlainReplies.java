@@ -17,8 +17,6 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.function.Function;
-import java.util.function.ToIntFunction;
 
 /**
  * Replies to plain event-bus requests, and counts each reply in the node's budget until it is written. Vert.x would
@@ -39,8 +37,6 @@ public final class PlainReplies {
   private final Vertx vertx;
   private final ByteBudget.Account account;
   private final RefusalLog refusals;
-  private final ToIntFunction<BoroughException> codeOf;
-  private final Function<BoroughException, String> textOf;
   private final FairShare waiting; // the account's bytes, by the process
   private final FairShare failures; // the part of those bytes that failures have
 
@@ -48,13 +44,8 @@ public final class PlainReplies {
    * Creates the replies of a node.
    *
    * @param refusals counts the answers that are dropped
-   * @param codeOf returns the failure code of a reply
-   * @param textOf returns its message
    */
-  public PlainReplies(Vertx vertx, ByteBudget budget, RefusalLog refusals, ToIntFunction<BoroughException> codeOf,
-      Function<BoroughException, String> textOf) {
-    this.codeOf = codeOf;
-    this.textOf = textOf;
+  public PlainReplies(Vertx vertx, ByteBudget budget, RefusalLog refusals) {
     this.vertx = vertx;
     this.account = budget.account(MemoryPlan.PLAIN_REPLIES_SHARE);
     this.refusals = refusals;
@@ -97,12 +88,12 @@ public final class PlainReplies {
   /**
    * Fails a request.
    *
-   * @param own what the sender gets for the failure; null for its code and its text
+   * @param own what the sender gets for the failure; null for its HTTP status and its JSON
    */
   public void fail(Message<?> request, BoroughException failure, ReplyException own) {
-    String text = textOf.apply(failure);
+    String text = failure.toJson().encode();
     ReplyException reply =
-        own != null ? own : new ReplyException(ReplyFailure.RECIPIENT_FAILURE, codeOf.applyAsInt(failure), text);
+        own != null ? own : new ReplyException(ReplyFailure.RECIPIENT_FAILURE, failure.httpStatus(), text);
     RemoteRequest remote = RemoteRequest.of(request);
     if (remote == null) {
       request.reply(reply);

@@ -15,9 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 
 /**
  * The consumers of Borough's addresses in one Vert.x: one for each address, however many nodes or instances of a
@@ -33,7 +31,6 @@ public final class SharedConsumers implements Shareable {
   private final ClusterManagerMembers cluster;
   private final StickySelector selector; // null on a bus that is not clustered
   private final Map<String, Address> addresses = new ConcurrentHashMap<>(); // the selector reads it on any thread
-  private final List<Predicate<String>> alsoSticky = new CopyOnWriteArrayList<>();
   private final OwnConsumers own; // this and the next are null on a bus that is not clustered
   private final CachedRoutes routes;
   private Context context; // guarded by this; null until an address is served
@@ -57,8 +54,8 @@ public final class SharedConsumers implements Shareable {
     this.cluster = new ClusterManagerMembers(vertx);
     this.own = cluster.isAlone() ? null : new OwnConsumers(vertx.eventBus(), cluster, this::isWithdrawn);
     this.routes = cluster.isAlone() ? null : new CachedRoutes(vertx.eventBus());
-    this.selector =
-        cluster.isAlone() ? null : StickySelector.install(vertx.eventBus(), cluster.ownNodeId(), this::isSticky);
+    this.selector = cluster.isAlone() ? null
+        : StickySelector.install(vertx.eventBus(), cluster.ownNodeId(), addresses::containsKey);
   }
 
   /** Returns the consumers of a Vert.x. Any thread. */
@@ -73,12 +70,6 @@ public final class SharedConsumers implements Shareable {
       context = Contexts.createLastingBeside(vertx.getOrCreateContext());
     }
     return context;
-  }
-
-  /** Keeps the order of sends to addresses that other processes serve, until the returned task is run. Any thread. */
-  public Runnable keepOrder(Predicate<String> which) {
-    alsoSticky.add(which);
-    return () -> alsoSticky.remove(which);
   }
 
   /** {@linkplain RegistrationRepair Heals} a clustered bus until the returned task is run. Any thread. */
@@ -117,15 +108,6 @@ public final class SharedConsumers implements Shareable {
   private boolean isWithdrawn(String address, RegistrationInfo entry) {
     Address served = addresses.get(address);
     return served != null && served.withdrawn.contains(entry);
-  }
-
-  private boolean isSticky(String address) {
-    for (Predicate<String> which : alsoSticky) {
-      if (which.test(address)) {
-        return true;
-      }
-    }
-    return addresses.containsKey(address);
   }
 
   /** Adds a receiver, and completes when the cluster manager has the address. */

@@ -17,8 +17,8 @@ import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.eventbus.Message;
-import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.impl.MessageImpl;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,8 +52,7 @@ class PlainRepliesTest {
   private final String address = UUID.randomUUID().toString();
   private final ByteBudget budget = new ByteBudget(32 * MIB);
   private final RefusalLog refusals = new RefusalLog();
-  private final PlainReplies replies =
-      new PlainReplies(node, budget, refusals, failure -> failure.code().number(), Throwable::getMessage);
+  private final PlainReplies replies = new PlainReplies(node, budget, refusals);
   private final AtomicInteger received = new AtomicInteger();
   private final AtomicInteger ran = new AtomicInteger();
   private final List<Message<?>> held = new ArrayList<>();
@@ -110,10 +109,11 @@ class PlainRepliesTest {
     return asked;
   }
 
-  private static List<Integer> failureCodesOf(List<Future<Message<Buffer>>> asked) {
+  private static List<ErrorCode> failureCodesOf(List<Future<Message<Buffer>>> asked) {
     port.resume();
     Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> asked.stream().allMatch(Future::isComplete));
-    return asked.stream().filter(Future::failed).map(each -> ((ReplyException) each.cause()).failureCode()).toList();
+    return asked.stream().filter(Future::failed)
+        .map(each -> ErrorCode.valueOf(new JsonObject(each.cause().getMessage()).getString("code"))).toList();
   }
 
   @Test
@@ -123,7 +123,7 @@ class PlainRepliesTest {
 
     assertThat(budget.reserved()).isBetween(1L, 8L * MIB);
     assertThat(await(ask(healthy, "now")).body()).isEqualTo(LARGE);
-    assertThat(failureCodesOf(asked)).isNotEmpty().hasSize(refused).containsOnly(ErrorCode.OVERLOADED.number());
+    assertThat(failureCodesOf(asked)).isNotEmpty().hasSize(refused).containsOnly(ErrorCode.OVERLOADED);
     assertThat(await(ask(deaf, "now")).body()).isEqualTo(LARGE);
   }
 
@@ -133,7 +133,7 @@ class PlainRepliesTest {
     askUnread(1, "now");
 
     assertThat(budget.reserved()).isBetween(1L, 8L * MIB);
-    assertThat(failureCodesOf(asked)).isNotEmpty().containsOnly(ErrorCode.CONNECTION_LOST.number());
+    assertThat(failureCodesOf(asked)).isNotEmpty().containsOnly(ErrorCode.CONNECTION_LOST);
   }
 
   @Test
@@ -147,7 +147,7 @@ class PlainRepliesTest {
 
     assertThat(await(ask(healthy, "now")).body()).isEqualTo(LARGE);
     Future<Message<Buffer>> behindIt = askUnread(1, "now").get(0);
-    assertThat(failureCodesOf(List.of(unread, behindIt))).containsExactly(ErrorCode.OVERLOADED.number());
+    assertThat(failureCodesOf(List.of(unread, behindIt))).containsExactly(ErrorCode.OVERLOADED);
   }
 
   /** The address is part of every answer, also of a failure. */

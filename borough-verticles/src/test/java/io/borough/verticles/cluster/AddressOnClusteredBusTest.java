@@ -8,10 +8,10 @@ import io.borough.Borough;
 import io.borough.Channel;
 import io.borough.Payload;
 import io.borough.Request;
-import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.node.AbstractNode;
 import io.borough.options.BoroughOptions;
+import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.FunctionHandler;
 import io.borough.testing.Futures;
@@ -43,12 +43,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cluster's address on a bus that joins three nodes, a client, and a Vert.x without Borough. */
+/** An address that three nodes and a client expose, on a bus that also joins a Vert.x without Borough. */
 @NodeTest
-class ClusterAddressTest {
-  private static final String ADDRESS = "borough.borough";
+class AddressOnClusteredBusTest {
+  private static final String ADDRESS = "all";
   private static final Map<String, List<String>> SEEN = new ConcurrentHashMap<>();
 
   @TempDir
@@ -61,13 +62,15 @@ class ClusterAddressTest {
   @BeforeAll
   static void start() {
     cluster = new LocalCluster(folder).onDefaultTransport().withoutFailOver().withShards(1).start(3);
-    cluster.nodes().forEach(node -> await(FunctionHandler.deploy(node, ClusterAddressTest::handle)));
+    cluster.nodes().forEach(node -> await(FunctionHandler.deploy(node, AddressOnClusteredBusTest::handle)));
     cluster.nodes().forEach(node -> node.turns("turn/*", turn -> {
       seen(turn.partition()).add(turn.payload().body());
       turn.put(Buffer.buffer("last"), Buffer.buffer(turn.payload().<String>body()));
       return Future.succeededFuture(Payload.of(Integer.toString(seen(turn.partition()).size())));
     }));
+    cluster.nodes().forEach(node -> await(node.expose(ADDRESS, "*")));
     client = cluster.client();
+    await(client.expose(ADDRESS, "*"));
     await(client.expose("front", "turn/front")); // served from its start
     await(client.start());
     var first = await(cluster.node(0).ring()).nodes().get(0);
@@ -123,9 +126,10 @@ class ClusterAddressTest {
 
   @Test
   void fiveThousandSendsArriveBesideARequestThatWaitsForItsSendTimeout() {
-    Future<Message<String>> slow = busOf(cluster.node(0)).request(ADDRESS, "", to("slow").setSendTimeout(60_000));
+    await(cluster.node(0).expose("brief", "slow", new BusOptions().setTimeoutMs(5_000)));
+    Future<Message<String>> slow = busOf(cluster.node(0)).request("brief", "", to("slow").setSendTimeout(60_000));
     send(busOf(cluster.node(0)), "many", 2_500);
-    send(plainVertx.eventBus(), "many", 2_500); // three nodes together overload the leader, and retry
+    send(plainVertx.eventBus(), "many", 2_500); // together its servers overload the leader, and retry
 
     Assertions.assertAll(() -> awaitCount("many", 5_000), () -> assertThat(await(slow).body()).isEqualTo("late"));
   }
@@ -147,7 +151,7 @@ class ClusterAddressTest {
   void aPublishTakesEffectOnce() {
     List<EventBus> buses = List.of(busOf(cluster.node(1)), busOf(client), plainVertx.eventBus());
     buses.forEach(bus -> bus.publish(ADDRESS, "news", to("turn/news")));
-    for (int i = 0; i < 3; i++) { // a Vert.x without Borough takes turns, so one request follows each of its copies
+    for (int i = 0; i < 4; i++) { // a Vert.x without Borough takes turns, so one request follows each of its copies
       buses.forEach(bus -> await(bus.request(ADDRESS, "after", to("turn/news").addHeader("timeoutMs", "20s"))));
     }
 
@@ -166,19 +170,12 @@ class ClusterAddressTest {
         .isInstanceOfSatisfying(ReplyException.class, failure -> assertThat(failure.failureCode()).isEqualTo(403));
   }
 
-  @Test
-  void aReplyThatIsOnlyAStreamFails() {
-    assertThatThrownBy(() -> await(plainVertx.eventBus().request(ADDRESS, "", to("stream"))))
-        .hasMessageContaining("[body]").isInstanceOfSatisfying(ReplyException.class,
-            failure -> assertThat(failure.failureCode()).isEqualTo(ErrorCode.UNREADABLE_REPLY.number()));
-  }
-
-  @Test
-  void aReplyWithABodyLosesItsStreamsWithAWarning() {
-    try (CapturedLog log = new CapturedLog()) {
-      assertThat(await(plainVertx.eventBus().request(ADDRESS, "", to("both"))).body()).isEqualTo("head");
-      log.awaitLine("partition both", "without its streams [rest]");
-    }
+  @ParameterizedTest
+  @CsvSource({"stream,[body]", "both,[rest]"})
+  void aReplyWithAStreamFails(String partition, String streams) {
+    assertThatThrownBy(() -> await(plainVertx.eventBus().request(ADDRESS, "", to(partition))))
+        .hasMessageContainingAll("UNREADABLE_REPLY", streams).isInstanceOfSatisfying(ReplyException.class,
+            failure -> assertThat(failure.failureCode()).isEqualTo(500));
   }
 
   @Test
@@ -206,8 +203,8 @@ class ClusterAddressTest {
       send(busOf(client), "refuses", 1);
       busOf(client).send(ADDRESS, "no partition");
 
-      log.awaitLine("A send to the address borough.borough", "partition refuses", "the seat is taken");
-      log.awaitLine("A send to the address borough.borough", "INVALID_ARGUMENT");
+      log.awaitLine("A send to the address all", "partition refuses", "the seat is taken");
+      log.awaitLine("A send to the address all", "INVALID_ARGUMENT");
     }
   }
 
@@ -232,7 +229,7 @@ class ClusterAddressTest {
       assertThat(seen("turn/last")).containsAll(sent);
     } finally {
       stopped.set(true);
-      await(node.start(() -> FunctionHandler.deploy(node, ClusterAddressTest::handle)));
+      await(node.start(() -> FunctionHandler.deploy(node, AddressOnClusteredBusTest::handle)));
       cluster.awaitSettled();
     }
     assertThat(await(busOf(node).request("kept", "after")).body()).as("an exposed address serves again").isEqualTo("2");
