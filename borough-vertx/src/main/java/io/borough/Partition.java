@@ -550,7 +550,8 @@ public interface Partition {
    * lines are cut off; and {@code FORMAT_TOO_NEW}. A failure of the stream is passed on as it is. The deadline holds
    * for each write, and not for the call.
    *
-   * @param in UTF-8 or UTF-16, with any line ends; read as fast as it is written, and left paused after a failure
+   * @param in UTF-8, or UTF-16 with a byte order mark, with any line ends; read as fast as it is written, and left
+   *     paused after a failure
    * @return what the export holds, with the entries that have expired since
    */
   Future<ExportInfo> importFrom(ReadStream<Buffer> in);

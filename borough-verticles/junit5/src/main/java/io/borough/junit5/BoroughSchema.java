@@ -98,11 +98,7 @@ public final class BoroughSchema {
   /** Returns null when the file does not exist. */
   private static AppSchema read(Path file) {
     try {
-      String text = TextFiles.decode(TextFiles.read(file));
-      if (text.indexOf(TextFiles.UNDECODABLE) >= 0) {
-        throw new IOException("it is not in UTF-8");
-      }
-      return SchemaJson.readApp(SettingsJson.parse(text));
+      return SchemaJson.readApp(SettingsJson.parse(TextFiles.read(file)));
     } catch (NoSuchFileException e) {
       return null;
     } catch (IOException | DecodeException | IllegalArgumentException e) {

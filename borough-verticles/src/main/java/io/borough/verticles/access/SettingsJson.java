@@ -13,7 +13,6 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Objects;
 
 /**
@@ -27,13 +26,14 @@ public final class SettingsJson {
   private SettingsJson() {}
 
   /**
-   * Returns the object of a text. The message of a failure has no value of the text, which may be a secret.
+   * Returns the object of a file, whose encoding Jackson recognizes. The message of a failure has no value of the text,
+   * which may be a secret.
    *
    * @throws DecodeException when the text is not one JSON object; the message says where and why
-   * @throws IllegalArgumentException when a key has two values, whose path begins the message; or at a limit of the
-   *     parser
+   * @throws IllegalArgumentException when a key has two values, whose path begins the message; at a limit of the
+   *     parser; or when the bytes are no text
    */
-  public static JsonObject parse(String text) {
+  public static JsonObject parse(byte[] text) {
     try (JsonParser parser = PARSERS.createParser(text)) {
       if (parser.nextToken() == null) {
         throw new DecodeException("it is empty");
@@ -49,11 +49,14 @@ public final class SettingsJson {
       throw new IllegalArgumentException("it " + JsonLimits.problem(e, null));
     } catch (JsonProcessingException e) { // not kept as the cause, because its message quotes the text
       JsonLocation at = e.getLocation();
+      if (at != null && e.getOriginalMessage().startsWith("Invalid UTF-8")) {
+        throw new IllegalArgumentException("line " + at.getLineNr() + " is not UTF-8: save the file in UTF-8");
+      }
       throw new DecodeException((at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ")
           + e.getOriginalMessage().replaceFirst("(?s)Unrecognized token .*", "a text needs double quotes")
               .replaceFirst("(?s)(\\s*\\([^(]*\\[Source:|: enable `).*", "")); // Jackson's hints for programmers
-    } catch (IOException e) {
-      throw new UncheckedIOException(e); // a text in memory can always be read
+    } catch (IOException e) { // bytes in memory fail only by their encoding
+      throw new IllegalArgumentException("it is no text: save the file in UTF-8");
     }
   }
 

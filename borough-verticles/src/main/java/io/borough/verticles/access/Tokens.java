@@ -71,7 +71,7 @@ public final class Tokens {
     for (int i = 0; i < lines.length; i++) {
       if (!lines[i].isEmpty() && !lines[i].startsWith("#") && !lines[i].startsWith("//")) {
         try {
-          add(SettingsJson.parse(lines[i]), hashes, certificates);
+          add(SettingsJson.parse(lines[i].getBytes(StandardCharsets.UTF_8)), hashes, certificates);
         } catch (DecodeException e) {
           throw new IllegalArgumentException("line " + (i + 1) + " is not a JSON object; a grant is one line");
         } catch (IllegalArgumentException | ClassCastException e) {
@@ -84,7 +84,6 @@ public final class Tokens {
 
   private static void add(JsonObject line, Map<String, Grant> hashes, Map<String, Grant> certificates) {
     Object name = line.remove("name"); // only the audit log shows it
-    Grant.that(line.encode().indexOf(TextFiles.UNDECODABLE) < 0, "a field is not UTF-8: save the file in UTF-8");
     Object hash = line.remove("sha256");
     Object certificate = line.remove("certificate");
     if (hash != null) {

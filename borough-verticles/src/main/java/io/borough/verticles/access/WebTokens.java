@@ -2,7 +2,6 @@ package io.borough.verticles.access;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.text.TextFiles;
 import io.borough.options.SecurityOptions;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
@@ -106,7 +105,7 @@ final class WebTokens {
     JWTAuthOptions options = new JWTAuthOptions().setJWTOptions(wanted);
     Set<String> ids = new HashSet<>();
     try {
-      JsonArray all = new JsonObject(TextFiles.decode(keySet)).getJsonArray("keys", new JsonArray());
+      JsonArray all = new JsonObject(Buffer.buffer(keySet)).getJsonArray("keys", new JsonArray());
       all.forEach(key -> options.addJwk((JsonObject) key));
       all.forEach(key -> ids.add(((JsonObject) key).getString("kid")));
     } catch (RuntimeException e) { // its message may have a secret key

@@ -59,14 +59,18 @@ class AccessControlTest {
   }
 
   @Test
-  void bytesThatAreNoUtf8AreRefusedWhereTheyDecideAccess() throws IOException {
+  void aTokensFileInAnotherEncodingIsRefusedWithItsCause() throws IOException {
     Path file = folder.resolve("tokens");
     SecurityOptions security = new SecurityOptions().setTokensPath(file.toString());
-    String line = "# é\n{\"name\":\"é\",\"roles\":[\"reader\"],\"prefixes\":[\"%s\"],\"sha256\":\"" + HASH + "\"}";
-    Files.writeString(file, line.formatted("cafe"), StandardCharsets.ISO_8859_1);
+    String line = "# %s\n{\"name\":\"a\",\"roles\":[\"reader\"],\"prefixes\":[\"%s\"],\"sha256\":\"" + HASH + "\"}";
+    Files.writeString(file, line.formatted("cafe", "cafe"), StandardCharsets.ISO_8859_1);
     assertThat(nameOf(new AccessControl(null, security, false, Ticker.SYSTEM), "test")).isNotNull();
-    Files.writeString(file, line.formatted("café"), StandardCharsets.ISO_8859_1);
+    Files.writeString(file, line.formatted("cafe", "café"), StandardCharsets.ISO_8859_1);
     assertThatThrownBy(() -> AccessControl.check(security)).hasMessageContainingAll("line 2", "not UTF-8");
+    Files.writeString(file, line.formatted("café", "cafe"), StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> AccessControl.check(security)).hasMessageContainingAll("line 1", "not UTF-8");
+    Files.writeString(file, line.formatted("café", "cafe"), StandardCharsets.UTF_16LE);
+    assertThatThrownBy(() -> AccessControl.check(security)).hasMessageContaining("UTF-16 with a byte order mark");
   }
 
   @Test

@@ -72,7 +72,7 @@ public final class PemFile {
   }
 
   private List<Block> blocks() {
-    String text = TextFiles.decode(content);
+    String text = TextFiles.decodeAscii(content); // DER is no text, and has no blocks
     List<Block> blocks = new ArrayList<>();
     Matcher begin = BEGIN.matcher(text);
     while (begin.find()) {

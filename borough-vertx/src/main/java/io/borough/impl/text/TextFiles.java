@@ -6,14 +6,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads and decodes the files that users write, in UTF-8, UTF-16 or UTF-32, with or without a byte order mark. */
+/**
+ * Reads the files that users write. Their text is UTF-8, or UTF-16 with a byte order mark. A file that is one JSON
+ * value needs no decoding, because Jackson reads its bytes.
+ */
 public final class TextFiles {
-  /** Stands in a decoded text for bytes that are not of the file's encoding. */
-  public static final char UNDECODABLE = '\ufffd';
+  /** The reason for which a text with the character U+0000 is refused. */
+  public static final String HAS_ZEROS = "it has zero bytes: save the file in UTF-8, or in UTF-16 with a byte order "
+      + "mark";
 
   /** 4 MiB: many times the largest bundle of certificates, and little of any heap. */
   public static final int MAX_BYTES = 4 << 20;
@@ -31,26 +37,42 @@ public final class TextFiles {
     }
   }
 
-  /** Returns a file's text without byte order marks; files that were joined have one at the start of a line. */
+  /**
+   * Returns a file's text without byte order marks.
+   *
+   * @throws IllegalArgumentException when the bytes are not of their encoding. The message has the line's number and
+   *     none of the content
+   */
   public static String decode(byte[] content) {
-    return new String(content, charsetOf(content)).replaceAll("(?m)^\ufeff", "");
-  }
-
-  /** Returns the encoding by the byte order mark, or else by the zero bytes of a first character that is ASCII. */
-  public static Charset charsetOf(byte[] content) {
-    int first = byteAt(content, 0);
-    int second = byteAt(content, 1);
-    if (first == 0 && second == 0) {
-      return Charset.forName("UTF-32BE");
-    } else if (first == 0 || first == 0xfe && second == 0xff) {
-      return UTF_16BE;
-    } else if (second == 0 || first == 0xff && second == 0xfe) {
-      return byteAt(content, 2) == 0 && byteAt(content, 3) == 0 ? Charset.forName("UTF-32LE") : UTF_16LE;
+    Charset charset = charsetOf(content);
+    CharBuffer text = CharBuffer.allocate(content.length);
+    boolean malformed = charset.newDecoder().decode(ByteBuffer.wrap(content), text, true).isError();
+    String decoded = text.flip().toString();
+    if (decoded.indexOf(0) >= 0) {
+      throw new IllegalArgumentException(HAS_ZEROS);
+    } else if (malformed) {
+      throw new IllegalArgumentException("line " + (decoded + "?").lines().count() + " is not " + charset
+          + ": save the file in UTF-8");
     }
-    return UTF_8;
+    return withoutMarks(decoded);
   }
 
-  private static int byteAt(byte[] content, int index) {
-    return index < content.length ? content[index] & 0xff : -1;
+  /** Returns the text of a file in which only ASCII has a meaning, so that its comments may have any bytes. */
+  public static String decodeAscii(byte[] content) {
+    return withoutMarks(new String(content, charsetOf(content)));
+  }
+
+  /** Files that were joined have a byte order mark at the start of a line. */
+  private static String withoutMarks(String text) {
+    return text.replaceAll("(?m)^\ufeff", "");
+  }
+
+  /** Returns the UTF-16 that a byte order mark names, or else UTF-8. */
+  public static Charset charsetOf(byte[] content) {
+    return switch (content.length < 2 ? 0 : ByteBuffer.wrap(content).getChar()) {
+      case 0xfeff -> UTF_16BE;
+      case 0xfffe -> UTF_16LE;
+      default -> UTF_8;
+    };
   }
 }

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Splits bytes that arrive in parts into lines of text. The first bytes tell the encoding, as in {@link TextFiles}. A
+ * Splits bytes that arrive in parts into lines of text. The encodings are those of {@link TextFiles}. A
  * line ends with LF, CRLF or CR. Bytes are decoded only when their line is asked for.
  */
 final class TextLines {
   private static final int STEP = 8 * 1_024;
   private static final int MIN_PIECE_CHARS = 256;
-  private static final int MARK_BYTES = 4; // tell the encoding
+  private static final int MARK_BYTES = 2;
 
   private final int maxLineChars;
   private final Queue<Buffer> parts = new ArrayDeque<>();
@@ -97,6 +97,9 @@ final class TextLines {
 
   private String takeLine() {
     String line = String.join("", begun);
+    if (finished == 0 && line.indexOf(0) >= 0) {
+      throw refused(TextFiles.HAS_ZEROS);
+    }
     begun.clear();
     begunChars = 0;
     number = ++finished;

@@ -129,10 +129,10 @@ class ExportFormatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void anExportIsReadHoweverItWasSavedAndHoweverItsBytesArrive(String charset) {
     String unescaped = VERSION_1.replace("\\u00fc\\u00df \\ud83d\\ude00", "üß 😀");
-    for (String mark : List.of("", "\ufeff")) {
+    for (String mark : charset.equals("UTF-8") ? List.of("", "\ufeff") : List.of("\ufeff")) {
       for (String lineEnd : List.of("\n", "\r\n", "\r", " \r\n\r\n\t\n")) {
         byte[] bytes = (mark + unescaped.strip().replace("\n", lineEnd)).getBytes(Charset.forName(charset));
         IntStream.of(1, 3, 100_000).forEach(partBytes -> assertThat(read(bytes, partBytes)).isEqualTo(LINES));
@@ -218,6 +218,10 @@ class ExportFormatTest {
     assertThatThrownBy(() -> read("{\"key\":\"a\"}")).hasMessageStartingWith("line 1 is not the header of an export");
     assertThatThrownBy(() -> read(VERSION_1.replace("\\u00fc", "ü").getBytes(ISO_8859_1), 100_000))
         .hasMessage("line 2: it is not UTF-8 text");
+    for (String charset : List.of("UTF-16LE", "UTF-16BE", "UTF-32LE", "X-UTF-32LE-BOM")) {
+      assertThatThrownBy(() -> read(VERSION_1.getBytes(Charset.forName(charset)), 100_000), charset)
+          .hasMessageContainingAll("line 1", "UTF-16 with a byte order mark");
+    }
     assertThatThrownBy(() -> read(HEADER + " ".repeat(3 << 20))).hasMessageStartingWith("line 2: it has more than");
   }
 

@@ -47,13 +47,14 @@ public final class GatewayAccess {
       String token = console.environment().getOrDefault(Console.TOKEN_VARIABLE, "").strip();
       return token.isEmpty() ? null : token;
     }
-    List<String> lines = TextFiles.decode(read("--token-file", tokenFile)).lines().map(String::strip)
+    List<String> lines = TextFiles.decodeAscii(read("--token-file", tokenFile)).lines().map(String::strip)
         .filter(line -> !line.isEmpty()).toList();
     if (lines.size() > 1) { // a single line is the token, also when it begins like a comment
       lines = lines.stream().filter(line -> !line.startsWith("#")).toList();
     }
     if (lines.size() != 1 || !lines.get(0).matches("[\\x21-\\x7e]+")) { // the message must not show what the file has
-      throw new CommandException(ExitCodes.FAILED, "--token-file: " + tokenFile + " has no token, or more than one");
+      throw new CommandException(ExitCodes.FAILED, "--token-file: " + tokenFile
+          + (String.join("", lines).indexOf(0) >= 0 ? ": " + TextFiles.HAS_ZEROS : " has no token, or more than one"));
     }
     return lines.get(0);
   }

@@ -16,7 +16,6 @@ import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.FlagValues;
 import io.borough.verticles.cli.shell.OptionVariables;
 import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -263,13 +262,7 @@ public final class NodeFlags {
   /** Reads options from a file; a failure names the flag and the field. */
   public static BoroughOptions read(Path config) throws CommandException {
     try {
-      String text = TextFiles.decode(TextFiles.read(config));
-      JsonObject json = SettingsJson.parse(text);
-      if (json.encode().indexOf(TextFiles.UNDECODABLE) >= 0 && text.indexOf(TextFiles.UNDECODABLE) >= 0) {
-        long line = text.substring(0, text.lastIndexOf(TextFiles.UNDECODABLE) + 1).lines().count();
-        throw refused(config, "line " + line + " is not UTF-8: save the file in UTF-8", null);
-      }
-      return new BoroughOptions(json);
+      return new BoroughOptions(SettingsJson.parse(TextFiles.read(config)));
     } catch (IOException e) {
       throw refused(config, e.getClass().getSimpleName() + ": " + e.getMessage(), e);
     } catch (DecodeException e) {

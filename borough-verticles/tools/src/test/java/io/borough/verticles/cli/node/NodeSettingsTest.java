@@ -83,6 +83,11 @@ class NodeSettingsTest {
   }
 
   @Test
+  void typographicQuotesAreNotTakenForAnotherEncoding() throws IOException {
+    assertThat(runWith("{\"zone\": \u201ca\u201d}".getBytes(UTF_8))).contains("is not a JSON object: line 1");
+  }
+
+  @Test
   void aKeyMayBeRepeatedWithTheSameValue() throws IOException {
     assertThat(runWith("{\"shards\":5,\"shards\":5}".getBytes(UTF_8))).isEmpty();
     assertThat(options.getShards()).isEqualTo(5);

@@ -1,5 +1,6 @@
 package io.borough.workflows.impl.engine;
 
+import com.fasterxml.jackson.core.JsonParser;
 import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.ScanOptions;
@@ -12,9 +13,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.JacksonCodec;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,15 +50,12 @@ public final class SavedRuns {
   /** Reads a file that {@code borough export} has written. Throws {@link IllegalArgumentException} for any other. */
   public static SortedMap<String, Buffer> read(Path export) throws IOException {
     SortedMap<String, Buffer> entries = new TreeMap<>();
-    List<String> lines = textOf(Files.readAllBytes(export)).lines().toList();
     long count = 0; // of the lines that are not blank
     boolean ended = false;
-    for (int i = 0; i < lines.size(); i++) {
-      if (lines.get(i).isBlank()) {
-        continue;
-      }
-      try {
-        JsonObject line = new JsonObject(lines.get(i));
+    JsonParser parser = JacksonCodec.createParser(Buffer.buffer(Files.readAllBytes(export)));
+    try {
+      while (parser.nextToken() != null) {
+        JsonObject line = scalarsOf(parser);
         String type = Objects.requireNonNull(line.getString("type"), "it has no type");
         if (ended || type.equals("header") != (count == 0)) {
           throw new IllegalArgumentException("a file has one export, from its header to its end");
@@ -68,9 +66,11 @@ public final class SavedRuns {
         }
         ended = type.equals("end");
         count++;
-      } catch (RuntimeException e) { // also for a field of another type
-        throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
       }
+    } catch (IOException | RuntimeException e) { // also for a field of another type
+      throw new IllegalArgumentException("line " + parser.currentLocation().getLineNr() + ": " + e.getMessage(), e);
+    } finally {
+      parser.close();
     }
     if (!ended) {
       throw new IllegalArgumentException("its last line, of the type end, is missing");
@@ -78,11 +78,20 @@ public final class SavedRuns {
     return entries;
   }
 
-  /** Decodes UTF-8, or the UTF-16 with a byte order mark that a redirection in Windows PowerShell writes. */
-  private static String textOf(byte[] bytes) {
-    boolean isWide = bytes.length > 0 && (bytes[0] & 0xFE) == 0xFE;
-    String text = new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  /** Reads the object that begins at the parser's token, and keeps its texts and whole numbers. */
+  private static JsonObject scalarsOf(JsonParser parser) throws IOException {
+    if (!parser.isExpectedStartObjectToken()) {
+      throw new IllegalArgumentException("it is no JSON object");
+    }
+    JsonObject line = new JsonObject();
+    for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+      switch (parser.nextToken()) {
+        case VALUE_STRING -> line.put(field, parser.getText());
+        case VALUE_NUMBER_INT -> line.put(field, parser.getNumberValue());
+        default -> parser.skipChildren();
+      }
+    }
+    return line;
   }
 
   private static Buffer bytesOf(JsonObject line, String field) {
