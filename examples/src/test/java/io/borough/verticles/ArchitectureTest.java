@@ -328,20 +328,13 @@ class ArchitectureTest {
         .check(classes);
   }
 
-  /** Any other method of RocksDB would miss the changes that are still in the overlay. */
+  /** A call of the native database misses the changes that are still in the overlay. */
   @Test
-  void eachCallOfRocksDbSeesTheOverlayOrNeedsNoRecords() {
-    JavaClass overlaid = classes.get(OverlaidRocksDb.class);
-    Pattern withoutRecords = Pattern.compile(String.join("|",
-        "open|openReadOnly|loadLibrary|close|closeE|getName|getNativeHandle|releaseSnapshot", "<init>",
-        "getLiveFilesMetaData|getLongProperty|setDBOptions|enableAutoCompaction"));
-    Pattern afterDrain = Pattern.compile(".*GuardedRocksDb\\.(compactRange|getApproximateSizes)");
-    assertThat(classes.stream().flatMap(each -> each.getCodeUnitAccessesFromSelf().stream())
-        .filter(call -> call.getTargetOwner().getName().equals("org.rocksdb.RocksDB"))
-        .filter(call -> !withoutRecords.matcher(call.getName()).matches()
-            && !afterDrain.matcher(call.getOriginOwner().getName() + "." + call.getName()).matches()
-            && overlaid.getMethods().stream().noneMatch(own -> own.getName().equals(call.getName())
-                && own.getRawParameterTypes().equals(call.getTarget().getRawParameterTypes())))).isEmpty();
+  void onlyTheWrappersOfRocksDbHoldTheNativeDatabase() {
+    assertThat(classes.stream().filter(type -> type.getDirectDependenciesFromSelf().stream()
+            .anyMatch(use -> use.getTargetClass().getName().equals("org.rocksdb.RocksDB")))
+        .map(JavaClass::getSimpleName))
+        .containsOnly("GuardedRocksDb", "OverlaidRocksDb", "WriteOverlay", "ReadOnlyRocksDb", "RocksLibrary");
   }
 
   @Test

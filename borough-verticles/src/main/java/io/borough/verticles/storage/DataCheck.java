@@ -9,12 +9,12 @@ import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Trait;
 import io.borough.verticles.storage.query.PartitionWalk;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -70,7 +70,7 @@ public final class DataCheck {
     }
   }
 
-  private Optional<String> dataIn(RocksDB db) throws RocksDBException {
+  private Optional<String> dataIn(ReadableDb db) throws RocksDBException {
     if (hasAny(db, KeySpace.OPEN_ERASURE) || hasAny(db, KeySpace.COMPLETE_ERASURE)) {
       return Optional.of("the node holds the record of an erasure");
     }
@@ -82,7 +82,7 @@ public final class DataCheck {
     return state.isPresent() ? state : firstOf(db, WORK, partition -> false);
   }
 
-  private static boolean hasAny(RocksDB db, KeySpace space) throws RocksDBException {
+  private static boolean hasAny(ReadableDb db, KeySpace space) throws RocksDBException {
     try (RangeIterator range = RangeIterator.toEndOfSpace(db, space.prefix())) {
       RocksIterator first = range.first();
       first.status(); // throws after a failure, which looks like the end
@@ -90,7 +90,7 @@ public final class DataCheck {
     }
   }
 
-  private static Optional<String> firstOf(RocksDB db, List<KeySpace> spaces, Predicate<String> isSkipped)
+  private static Optional<String> firstOf(ReadableDb db, List<KeySpace> spaces, Predicate<String> isSkipped)
       throws RocksDBException {
     try (PartitionWalk partitions = new PartitionWalk(db, spaces, 0, null)) {
       for (byte[] key = partitions.next(); key != null; key = partitions.next()) {

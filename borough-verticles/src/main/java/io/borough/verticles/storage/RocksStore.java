@@ -50,6 +50,7 @@ import io.borough.verticles.storage.outbox.FloorApplier;
 import io.borough.verticles.storage.outbox.OutboxStore;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.MultiGet;
+import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import io.borough.verticles.storage.rocks.ReadBounds;
 import io.borough.verticles.storage.rocks.RocksFailures;
 import io.borough.verticles.storage.rocks.RocksSettings;
@@ -69,10 +70,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
-import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
 
 /**
@@ -453,10 +452,7 @@ public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQu
     database.use("make a checkpoint of shard " + shard, db -> {
       entries.settle(db, JournalLayout.values());
       entries.writePassedOver(db);
-      try (FlushOptions flush = new FlushOptions().setWaitForFlush(true); Checkpoint copy = Checkpoint.create(db)) {
-        db.flush(flush); // without RocksDB's own log, a checkpoint has only what is in files
-        copy.createCheckpoint(target.toString());
-      }
+      db.createCheckpoint(target);
       return null;
     });
     try {
@@ -550,7 +546,7 @@ public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQu
 
   @Override
   public Map<String, Long> tableBytes() {
-    return database.use("list the tables of shard " + shard, RocksDB::getLiveFilesMetaData).stream()
+    return database.use("list the tables of shard " + shard, OverlaidRocksDb::getLiveFilesMetaData).stream()
         .collect(Collectors.toMap(GuardedRocksDb::nameOf, LiveFileMetaData::size));
   }
 

@@ -10,12 +10,12 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.query.SnapshotCursor;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -60,16 +60,16 @@ final class ScanCursor extends SnapshotCursor {
   }
 
   @Override
-  protected ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException {
+  protected ScanPage read(ReadableDb db, long id, Buffer seek) throws RocksDBException {
     return read(db, id, seek, pageEntries, false);
   }
 
   @Override
-  protected ScanPage readLarge(RocksDB db, long id, Buffer seek, int entries) throws RocksDBException {
+  protected ScanPage readLarge(ReadableDb db, long id, Buffer seek, int entries) throws RocksDBException {
     return request.keys() && request.values() ? read(db, id, seek, entries, true) : read(db, id, seek);
   }
 
-  private ScanPage read(RocksDB db, long id, Buffer seek, int maxEntries, boolean large) throws RocksDBException {
+  private ScanPage read(ReadableDb db, long id, Buffer seek, int maxEntries, boolean large) throws RocksDBException {
     if (seek != null) {
       seek(KeyLayout.key(prefix(), seek));
     }
@@ -86,7 +86,7 @@ final class ScanCursor extends SnapshotCursor {
     }
   }
 
-  private ScanPage read(RocksDB db, long id, int maxEntries, boolean large) throws RocksDBException {
+  private ScanPage read(ReadableDb db, long id, int maxEntries, boolean large) throws RocksDBException {
     List<ScanEntry> entries = new ArrayList<>();
     int maxBytes = large ? PAGES_PER_LARGE_PAGE * pageBytes : pageBytes;
     try (RangeIterator range =

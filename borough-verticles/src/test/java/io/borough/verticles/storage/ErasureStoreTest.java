@@ -33,6 +33,7 @@ import io.borough.verticles.statemachine.outbox.OutboxTotals;
 import io.borough.verticles.storage.erasure.ErasureLayout;
 import io.borough.verticles.storage.erasure.ErasureQuery;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.rocks.NativeDb;
 import io.borough.verticles.storage.stopped.StoreSeed;
 import io.borough.verticles.storage.stopped.StoreVerifier;
 import io.vertx.core.buffer.Buffer;
@@ -323,7 +324,7 @@ class ErasureStoreTest extends OpenStore {
     verifier.verify(checkpoint());
     assertThat(problems).isEmpty();
     store.onCurrent(current -> current.use("damage a record", db -> {
-      db.put(ErasureLayout.open(2), new byte[] {1, 2});
+      NativeDb.drained(db).put(ErasureLayout.open(2), new byte[] {1, 2});
       return null;
     }));
     verifier.verify(checkpoint());

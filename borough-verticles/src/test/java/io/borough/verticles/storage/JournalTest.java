@@ -19,6 +19,7 @@ import io.borough.verticles.entry.CommandResult.Status;
 import io.borough.verticles.statemachine.task.TaskTotals;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.inventory.ExportCursor;
+import io.borough.verticles.storage.rocks.NativeDb;
 import io.borough.verticles.storage.task.TaskQueries;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
@@ -169,12 +170,12 @@ class JournalTest extends OpenStore {
     apply(1, SEND);
     byte[] first = JournalLayout.OUTBOXES.key(0);
     store.onCurrent(current -> current.use("cut", db -> {
-      db.put(first, new byte[] {0, 0, 0, 2, 5});
+      NativeDb.drained(db).put(first, new byte[] {0, 0, 0, 2, 5});
       return null;
     }));
     assertThat(problemsOf(crashed("cut"))).singleElement().asString().contains("a journal cannot be read");
     store.onCurrent(current -> current.use("remove", db -> {
-      db.delete(first);
+      NativeDb.drained(db).delete(first);
       return null;
     }));
     assertThat(problemsOf(crashed("missing"))).singleElement().asString().contains("a journal lacks its record 0");

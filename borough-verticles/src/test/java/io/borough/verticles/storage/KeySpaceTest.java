@@ -34,6 +34,7 @@ import io.borough.verticles.storage.format.KeySpace.Effect;
 import io.borough.verticles.storage.format.KeySpace.Trait;
 import io.borough.verticles.storage.inventory.ExportCursor;
 import io.borough.verticles.storage.query.PartitionQueries;
+import io.borough.verticles.storage.rocks.NativeDb;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,9 +113,9 @@ class KeySpaceTest extends OpenStore {
 
   private void replaceRecords(Map<String, String> next) {
     store.onCurrent(current -> current.use("replace", db -> {
-      db.deleteRange(KeySpace.ENTRY.prefix(), new byte[] {-1});
+      NativeDb.drained(db).deleteRange(KeySpace.ENTRY.prefix(), new byte[] {-1});
       for (Map.Entry<String, String> each : next.entrySet()) {
-        db.put(each.getKey().getBytes(ISO_8859_1), each.getValue().getBytes(ISO_8859_1));
+        NativeDb.drained(db).put(each.getKey().getBytes(ISO_8859_1), each.getValue().getBytes(ISO_8859_1));
       }
       return null;
     }));

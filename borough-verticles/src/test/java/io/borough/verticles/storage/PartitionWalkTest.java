@@ -12,6 +12,7 @@ import io.borough.testing.ManualTicker;
 import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.storage.query.PartitionQueries;
+import io.borough.verticles.storage.rocks.NativeDb;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,15 +33,15 @@ class PartitionWalkTest extends OpenStore {
 
   private Work list(String prefix) {
     return store.onCurrent(current -> current.use("count", db -> {
-      db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+      NativeDb.of(db).setPerfLevel(PerfLevel.ENABLE_COUNT);
       try {
-        db.getPerfContext().reset();
+        NativeDb.of(db).getPerfContext().reset();
         List<String> names = PartitionQueries.list(
             store, new PartitionsRequest(SHARD, 0, null, prefix, 1_000, 0), new ManualTicker()).names();
-        return new Work(
-            names, db.getPerfContext().getSeekOnMemtableCount(), db.getPerfContext().getNextOnMemtableCount());
+        return new Work(names, NativeDb.of(db).getPerfContext().getSeekOnMemtableCount(),
+            NativeDb.of(db).getPerfContext().getNextOnMemtableCount());
       } finally {
-        db.setPerfLevel(PerfLevel.DISABLE);
+        NativeDb.of(db).setPerfLevel(PerfLevel.DISABLE);
       }
     }));
   }

@@ -20,6 +20,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.entry.LogEntry;
+import io.borough.verticles.storage.rocks.NativeDb;
 import io.borough.verticles.storage.timer.TimerQueries;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,13 +56,13 @@ class QueueTest {
 
   private static long passedOver(RocksStores stores, Runnable work) {
     return stores.find(SHARD).onCurrent(current -> current.use("count", db -> {
-      db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+      NativeDb.of(db).setPerfLevel(PerfLevel.ENABLE_COUNT);
       try {
-        db.getPerfContext().reset();
+        NativeDb.of(db).getPerfContext().reset();
         work.run();
-        return db.getPerfContext().getInternalDeleteSkippedCount();
+        return NativeDb.of(db).getPerfContext().getInternalDeleteSkippedCount();
       } finally {
-        db.setPerfLevel(PerfLevel.DISABLE);
+        NativeDb.of(db).setPerfLevel(PerfLevel.DISABLE);
       }
     }));
   }

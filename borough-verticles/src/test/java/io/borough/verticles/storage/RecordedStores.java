@@ -13,6 +13,7 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.apply.SessionTable;
 import io.borough.verticles.storage.feed.FeedServer;
+import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import io.borough.verticles.storage.rocks.StoreFolder;
 import io.vertx.core.buffer.Buffer;
@@ -67,7 +68,7 @@ public final class RecordedStores implements ShardStores, AutoCloseable {
     store.onCurrent(database -> database.use("flush", RecordedStores::flush));
   }
 
-  private static Void flush(org.rocksdb.RocksDB db) throws RocksDBException {
+  private static Void flush(OverlaidRocksDb db) throws RocksDBException {
     try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
       db.flush(options);
       return null;

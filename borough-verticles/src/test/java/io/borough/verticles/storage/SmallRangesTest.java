@@ -15,6 +15,7 @@ import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.entry.CommandBatch;
 import io.borough.verticles.entry.LogEntry;
+import io.borough.verticles.storage.rocks.NativeDb;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -57,13 +58,13 @@ class SmallRangesTest extends OpenStore {
   /** Returns how many records RocksDB's iterators step over in the write buffer while the commands are applied. */
   private long stepsOf(Command... commands) {
     return store.onCurrent(current -> current.use("count", db -> {
-      db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+      NativeDb.of(db).setPerfLevel(PerfLevel.ENABLE_COUNT);
       try {
-        db.getPerfContext().reset();
+        NativeDb.of(db).getPerfContext().reset();
         apply(0, commands);
-        return db.getPerfContext().getNextOnMemtableCount();
+        return NativeDb.of(db).getPerfContext().getNextOnMemtableCount();
       } finally {
-        db.setPerfLevel(PerfLevel.DISABLE);
+        NativeDb.of(db).setPerfLevel(PerfLevel.DISABLE);
       }
     }));
   }

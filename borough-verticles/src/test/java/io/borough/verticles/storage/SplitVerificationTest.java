@@ -18,6 +18,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
+import io.borough.verticles.storage.rocks.NativeDb;
 import io.borough.verticles.storage.stopped.StoreSeed;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -115,8 +116,8 @@ class SplitVerificationTest extends OpenStore {
 
     for (byte[] key : List.of(Expiring.TIMERS.pointer(HOUR_MS, entry), entry)) {
       store.onCurrent(current -> current.use("add", db -> {
-        db.delete(Expiring.TIMERS.pointer(HOUR_MS, entry));
-        db.put(key, value);
+        NativeDb.drained(db).delete(Expiring.TIMERS.pointer(HOUR_MS, entry));
+        NativeDb.drained(db).put(key, value);
         return null;
       }));
       assertThat(problems()).singleElement().asString().contains(UPPER_NAME + ", which belongs to another shard");

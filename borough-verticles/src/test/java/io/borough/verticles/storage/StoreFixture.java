@@ -13,6 +13,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.verticles.entry.CommandBatch;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.rocks.NativeDb;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -127,7 +128,7 @@ final class StoreFixture {
   static Path crashed(RocksStore store, Path folder) {
     return store.onCurrent(current -> current.use("copy", db -> {
       current.flush();
-      try (Checkpoint copy = Checkpoint.create(db)) {
+      try (Checkpoint copy = Checkpoint.create(NativeDb.of(db))) {
         copy.createCheckpoint(folder.toString());
       }
       return folder;

@@ -29,6 +29,7 @@ import io.borough.verticles.storage.compaction.TablePurge;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
+import io.borough.verticles.storage.rocks.NativeDb;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Duration;
@@ -178,7 +179,7 @@ class TablePurgeTest extends OpenStore {
     Random random = new Random(1); // only so that values cannot be compressed
     byte[] value = new byte[256 << 10];
     database().use("make tables large", db -> {
-      db.setOptions(MutableColumnFamilyOptions.builder().setTargetFileSizeBase(64 << 20)
+      NativeDb.of(db).setOptions(MutableColumnFamilyOptions.builder().setTargetFileSizeBase(64 << 20)
           .setMaxBytesForLevelBase(256 << 20).setDisableAutoCompactions(true).build());
       for (int partition = 0; partition < 80; partition++) {
         random.nextBytes(value);
@@ -252,7 +253,7 @@ class TablePurgeTest extends OpenStore {
   private double written() {
     await().atMost(PATIENCE).until(() -> List.of("compaction-pending", "num-running-compactions", "num-running-flushes")
         .stream().allMatch(name -> store.property("rocksdb." + name).equals("0")));
-    return (1 << 30) * Double.parseDouble(
-        database().use("measure", db -> db.getMapProperty("rocksdb.cfstats")).get("compaction.Sum.WriteGB"));
+    return (1 << 30) * Double.parseDouble(database()
+        .use("measure", db -> NativeDb.of(db).getMapProperty("rocksdb.cfstats")).get("compaction.Sum.WriteGB"));
   }
 }

@@ -27,6 +27,8 @@ import io.borough.verticles.statemachine.task.TaskTotals;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.rocks.NativeDb;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.borough.verticles.storage.task.TaskQueries;
 import io.borough.verticles.storage.task.TaskVerifier;
 import io.vertx.core.buffer.Buffer;
@@ -35,7 +37,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -74,7 +75,7 @@ class TaskStoreTest extends OpenStore {
     return store.onCurrent(current -> current.use("verify", TaskStoreTest::problemOf));
   }
 
-  private static String problemOf(RocksDB db) throws RocksDBException {
+  private static String problemOf(ReadableDb db) throws RocksDBException {
     try {
       new TaskVerifier(db).verify();
       return null;
@@ -170,9 +171,9 @@ class TaskStoreTest extends OpenStore {
       String[] parts = record.replace("#", hash).split("=");
       assertThat(problem()).isNull();
       String found = store.onCurrent(current -> current.use("damage", db -> {
-        db.delete(HEX.parseHex(parts[0]));
+        NativeDb.drained(db).delete(HEX.parseHex(parts[0]));
         String seen = problemOf(db);
-        db.put(HEX.parseHex(parts[0]), HEX.parseHex(parts[1]));
+        NativeDb.drained(db).put(HEX.parseHex(parts[0]), HEX.parseHex(parts[1]));
         return seen;
       }));
       assertThat(found).as(record).isNotNull();

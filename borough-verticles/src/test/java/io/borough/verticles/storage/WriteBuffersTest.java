@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.storage.rocks.NativeDb;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,7 +16,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.RocksDB;
 
 /** Many stores share the memory for written data. */
 @UnitTest
@@ -80,7 +80,7 @@ class WriteBuffersTest {
     RocksStore store = open(1, MIB).get(0);
     write(store, 1);
     store.checkpoint(folder.resolve("checkpoint"));
-    assertThat(store.onCurrent(current -> current.use("read", RocksDB::getPropertiesOfAllTables)).values())
-        .singleElement().satisfies(table -> assertThat(table.getFormatVersion()).isEqualTo(7));
+    assertThat(store.onCurrent(current -> current.use("read", db -> NativeDb.of(db).getPropertiesOfAllTables()))
+        .values()).singleElement().satisfies(table -> assertThat(table.getFormatVersion()).isEqualTo(7));
   }
 }

@@ -5,6 +5,7 @@ import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadOnlyRocksDb;
 import io.borough.verticles.storage.rocks.RocksLibrary;
 import io.borough.verticles.storage.stopped.StoreVerifier;
 import java.io.File;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -50,7 +50,7 @@ final class FlushedRecords {
   }
 
   private static Replica read(Path database) throws RocksDBException {
-    try (Options options = new Options(); RocksDB db = RocksDB.openReadOnly(options, database.toString())) {
+    try (Options options = new Options(); ReadOnlyRocksDb db = ReadOnlyRocksDb.open(options, database)) {
       Map<KeySpace, Long> records = new EnumMap<>(KeySpace.class);
       for (KeySpace space : KeySpace.values()) {
         records.put(space, RangeIterator.forEach(db, space.prefix(), each -> {}));

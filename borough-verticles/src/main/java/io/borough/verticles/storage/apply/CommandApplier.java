@@ -29,6 +29,7 @@ import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Effect;
 import io.borough.verticles.storage.format.ReplyRecord;
 import io.borough.verticles.storage.outbox.OutboxApplier;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.borough.verticles.storage.task.TaskApplier;
 import io.borough.verticles.storage.timer.ChangedTimers;
 import io.vertx.core.buffer.Buffer;
@@ -40,7 +41,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -58,7 +58,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   private static final int GROWTH_DIVISOR = 64; // records gain prefixes and revisions, which would double a large batch
   private static final List<KeySpace> CLEARED_BY_DROP = KeySpace.where(space -> space.onDrop() == Effect.CLEARED);
 
-  private final RocksDB db;
+  private final ReadableDb db;
   private final long term;
   private final long timeMs;
   private final long timersMs;
@@ -90,7 +90,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   private boolean isOurs; // whether the shard holds that partition
   private long checkedChanges; // the revisions and records of the entry so far; only assertions count them
 
-  private CommandApplier(RocksDB db, CommittedEntry entry, StoreMemory memory, boolean keepsHistory) {
+  private CommandApplier(ReadableDb db, CommittedEntry entry, StoreMemory memory, boolean keepsHistory) {
     this.db = db;
     this.term = entry.term();
     this.timeMs = entry.timeMs();
@@ -116,7 +116,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
    *
    * @param keepsHistory whether the changes are also noted in a record for feeds
    */
-  static CommandApplier begin(RocksDB db, CommittedEntry entry, StoreMemory memory, boolean keepsHistory)
+  static CommandApplier begin(ReadableDb db, CommittedEntry entry, StoreMemory memory, boolean keepsHistory)
       throws RocksDBException {
     CommandApplier stage = new CommandApplier(db, entry, memory, keepsHistory);
     for (EncodedCommand command : entry.decoded().commands()) {
@@ -146,7 +146,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
       byte[] key = keyOf(condition);
       if (!watched.containsKey(key)) {
         byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES]; // the whole value may be large
-        watched.put(key, db.get(key, header) == RocksDB.NOT_FOUND ? Condition.ABSENT : KeyLayout.revision(header));
+        watched.put(key, db.get(key, header) == ReadableDb.NOT_FOUND ? Condition.ABSENT : KeyLayout.revision(header));
       }
     }
   }
@@ -166,7 +166,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     }
     byte[] key = KeyLayout.reply(prefix, requestId);
     return storedReplies.contains(ByteBuffer.wrap(key))
-        || db.get(key, new byte[KeyLayout.EXPIRING_HEADER_BYTES]) != RocksDB.NOT_FOUND;
+        || db.get(key, new byte[KeyLayout.EXPIRING_HEADER_BYTES]) != ReadableDb.NOT_FOUND;
   }
 
   private void usePrefixOf(EncodedCommand command) {

@@ -29,11 +29,11 @@ import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.outbox.OutboxApplier;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
+import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -135,7 +135,7 @@ public final class EntryApplier {
    *
    * @param runsTasks whether this replica reads each task soon, so that a journal of tasks would only add writes
    */
-  public List<CommandResult> apply(RocksDB db, long term, long index, byte[] bytes, LogEntry decoded,
+  public List<CommandResult> apply(OverlaidRocksDb db, long term, long index, byte[] bytes, LogEntry decoded,
       Listeners listeners, boolean runsTasks) throws RocksDBException {
     assert checkNext(index);
     CommittedEntry entry = begin(db, term, index, bytes, decoded);
@@ -150,7 +150,7 @@ public final class EntryApplier {
     return results;
   }
 
-  private CommittedEntry begin(RocksDB db, long term, long index, byte[] bytes, LogEntry decoded)
+  private CommittedEntry begin(OverlaidRocksDb db, long term, long index, byte[] bytes, LogEntry decoded)
       throws RocksDBException {
     long timeMs = Math.max(memory.applied().timeMs(), decoded.timeMs());
     CommittedEntry entry =
@@ -162,7 +162,8 @@ public final class EntryApplier {
     return entry;
   }
 
-  private List<CommandResult> stage(RocksDB db, CommittedEntry entry, CommandApplier staged) throws RocksDBException {
+  private List<CommandResult> stage(OverlaidRocksDb db, CommittedEntry entry, CommandApplier staged)
+      throws RocksDBException {
     LogEntry decoded = entry.decoded();
     RawWriteBatch batch = staged.batch();
     return switch (decoded.kind()) {
@@ -206,8 +207,8 @@ public final class EntryApplier {
   }
 
   /** No floor rises during a hold: it could pass a message that is still in the checkpoint of its sender. */
-  private List<CommandResult> stageSweep(RocksDB db, RawWriteBatch batch, CommittedEntry entry, OutboxSweep step)
-      throws RocksDBException {
+  private List<CommandResult> stageSweep(OverlaidRocksDb db, RawWriteBatch batch, CommittedEntry entry,
+      OutboxSweep step) throws RocksDBException {
     return appliedIf(!memory.hold().lastsAt(entry.timeMs())
         && memory.floors().apply(db, batch, step, memory.untrimmed() == null ? memory.arc() : null));
   }
@@ -221,8 +222,8 @@ public final class EntryApplier {
     return APPLIED;
   }
 
-  private List<CommandResult> stageTrim(RocksDB db, CommandApplier staged, CommittedEntry entry, LogEntry.Trim trim)
-      throws RocksDBException {
+  private List<CommandResult> stageTrim(OverlaidRocksDb db, CommandApplier staged, CommittedEntry entry,
+      LogEntry.Trim trim) throws RocksDBException {
     assert journalsAreSettled() || broken("a journal hides records from a trim");
     TrimApplier records = new TrimApplier(db, staged, memory.indexes());
     boolean isAccepted = memory.arcs().trim(staged.batch(), trim, entry.term(), entry.index(), records);
@@ -241,8 +242,8 @@ public final class EntryApplier {
     return List.of(new CommandResult(status, 0));
   }
 
-  private void write(RocksDB db, CommittedEntry entry, CommandApplier staged, AppliedState next, boolean runsTasks)
-      throws RocksDBException {
+  private void write(OverlaidRocksDb db, CommittedEntry entry, CommandApplier staged, AppliedState next,
+      boolean runsTasks) throws RocksDBException {
     RawWriteBatch batch = staged.batch();
     boolean mayShareReplies = entry.hasLevel(FeatureLevel.LEVEL_12);
     boolean mayJournalMessages = entry.hasLevel(FeatureLevel.LEVEL_12) && !entry.isTrim();
@@ -262,8 +263,8 @@ public final class EntryApplier {
     assert !entry.isTrim() || journalsAreSettled() || broken("a trim has left changes in a journal");
   }
 
-  private void publish(RocksDB db, CommittedEntry entry, CommandApplier staged, AppliedState next, Listeners listeners)
-      throws RocksDBException {
+  private void publish(OverlaidRocksDb db, CommittedEntry entry, CommandApplier staged, AppliedState next,
+      Listeners listeners) throws RocksDBException {
     memory.written(db, entry, staged.batch(), next);
     publishToFeeds(entry, staged, next, listeners.history());
     if (staged.changedOutboxes() != null) {
@@ -289,7 +290,7 @@ public final class EntryApplier {
     }
   }
 
-  private void publishMessages(RocksDB db, OutboxApplier outboxes, Consumer<List<NewMessage>> onMessages)
+  private void publishMessages(OverlaidRocksDb db, OutboxApplier outboxes, Consumer<List<NewMessage>> onMessages)
       throws RocksDBException {
     boolean hasMoreDelayed = outboxes.totals().delayed() > memory.outboxTotals().delayed();
     memory.delayedMessages().written(db);
@@ -311,7 +312,7 @@ public final class EntryApplier {
   }
 
   /** Writes the index of the entries that were passed over since the last write, so that a checkpoint has it. */
-  public void writePassedOver(RocksDB db) throws RocksDBException {
+  public void writePassedOver(OverlaidRocksDb db) throws RocksDBException {
     assert checkMonitor();
     if (passedOver) {
       db.put(writes, KeyLayout.APPLIED_KEY, memory.applied().toBytes());
@@ -320,7 +321,7 @@ public final class EntryApplier {
   }
 
   /** Writes the changes of some {@link Journal}s to their own records. Changes nothing if that fails. */
-  public void settle(RocksDB db, JournalLayout... journals) throws RocksDBException {
+  public void settle(OverlaidRocksDb db, JournalLayout... journals) throws RocksDBException {
     assert checkMonitor();
     for (JournalLayout layout : journals) {
       Journal journal = memory.journal(layout);
@@ -337,7 +338,7 @@ public final class EntryApplier {
    * Skips a number of revisions, and forgets the hold of messages. No log entry records that, so it is only for the
    * store that all replicas of a new group copy.
    */
-  public void leap(RocksDB db, long revisions) throws RocksDBException {
+  public void leap(OverlaidRocksDb db, long revisions) throws RocksDBException {
     assert checkMonitor();
     AppliedState last = memory.applied();
     long revision = Math.addExact(last.revision(), revisions);
@@ -349,7 +350,7 @@ public final class EntryApplier {
   }
 
   /** Opens the purge that follows a split once more. Like {@link #leap}, it is only for the store of a new group. */
-  public void reopenSplitPurge(RocksDB db) throws RocksDBException {
+  public void reopenSplitPurge(OverlaidRocksDb db) throws RocksDBException {
     assert checkMonitor();
     ErasureTable erasures = memory.erasures();
     RawWriteBatch batch = new RawWriteBatch(0);

@@ -6,8 +6,8 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.storage.batch.CommittedEntry;
 import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import java.nio.ByteBuffer;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
@@ -46,7 +46,7 @@ final class LastChange {
   }
 
   /** Counts skipped revisions as changes, because another copy of the shard may have given them. */
-  void leapTo(RocksDB db, WriteOptions writes, long storeRevision) throws RocksDBException {
+  void leapTo(OverlaidRocksDb db, WriteOptions writes, long storeRevision) throws RocksDBException {
     revision = storeRevision;
     db.delete(writes, KeyLayout.UNCHANGED_KEY);
   }

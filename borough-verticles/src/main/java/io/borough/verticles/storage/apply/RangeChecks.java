@@ -4,13 +4,13 @@ import io.borough.impl.command.RangeCondition;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -62,7 +62,7 @@ final class RangeChecks {
    * @param first its first key, as the store has it
    * @param end the key after its last
    */
-  boolean isUnchanged(RocksDB db, byte[] first, byte[] end, RangeCondition expected) throws RocksDBException {
+  boolean isUnchanged(ReadableDb db, byte[] first, byte[] end, RangeCondition expected) throws RocksDBException {
     if (Arrays.compareUnsigned(first, end) >= 0) {
       return expected.entries() == 0; // an empty range, which RocksDB would refuse
     }
@@ -79,7 +79,7 @@ final class RangeChecks {
   }
 
   /** Returns the number of entries, or a wrong one as soon as an entry shows that the range has changed. */
-  private static int count(RocksDB db, byte[] first, byte[] end, RangeCondition expected) throws RocksDBException {
+  private static int count(ReadableDb db, byte[] first, byte[] end, RangeCondition expected) throws RocksDBException {
     int count = 0;
     byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES];
     try (RangeIterator range = new RangeIterator(db, first, end, null)) {

@@ -11,12 +11,12 @@ import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.ReplyRecord;
 import io.borough.verticles.storage.format.SharedReplies;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -70,7 +70,7 @@ public final class ReplyTable {
    * @param timeMs the log's clock at the store's last entry
    * @throws io.borough.error.StorageException {@code CORRUPT_DATA} when a record cannot be read
    */
-  public static ReplyTable load(RocksDB db, long timeMs) throws RocksDBException {
+  public static ReplyTable load(ReadableDb db, long timeMs) throws RocksDBException {
     ReplyTable table = new ReplyTable();
     RangeIterator.forEach(db, KeySpace.SESSION_REPLY.prefix(), each -> {
       byte[] key = each.key();

@@ -9,6 +9,7 @@ import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -58,7 +58,7 @@ public final class SessionTable {
   }
 
   /** Reads the sessions of a store. */
-  static SessionTable load(RocksDB db, Bounds bounds) throws RocksDBException {
+  static SessionTable load(ReadableDb db, Bounds bounds) throws RocksDBException {
     SessionTable sessions = new SessionTable(bounds);
     RangeIterator.forEach(db, KeySpace.SESSION.prefix(), each ->
         sessions.byId.computeIfAbsent(KeyLayout.session(each.key()), WriteSession::new)

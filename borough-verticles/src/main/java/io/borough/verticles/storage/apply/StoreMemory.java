@@ -23,11 +23,11 @@ import io.borough.verticles.storage.outbox.MessageFloors;
 import io.borough.verticles.storage.outbox.OutboxLayout;
 import io.borough.verticles.storage.outbox.OutboxRecords;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import io.borough.verticles.storage.task.TaskApplier;
 import java.util.List;
 import java.util.Map;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -189,7 +189,7 @@ public final class StoreMemory {
   }
 
   /** Brings the indexes up to date after an entry's batch was written, and then shows readers the entry's state. */
-  void written(RocksDB db, CommittedEntry entry, RawWriteBatch batch, AppliedState next) throws RocksDBException {
+  void written(ReadableDb db, CommittedEntry entry, RawWriteBatch batch, AppliedState next) throws RocksDBException {
     rangeDeletions += batch.rangeDeletions();
     timers().written(db);
     if (entry.isTrim()) { // a trim removes pointers and records that are also kept in memory

@@ -6,10 +6,10 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -24,7 +24,7 @@ final class TrimApplier {
   private static final List<KeySpace> BY_PARTITION = KeySpace.where(KeySpace::isByPartition);
   private static final byte[] NO_BYTES = {};
 
-  private final RocksDB db;
+  private final ReadableDb db;
   private final CommandApplier entry;
   private final ExpiryIndex.All indexes;
   private int examined;
@@ -40,7 +40,7 @@ final class TrimApplier {
 
   private record Walk(Range range, Removal removal) {}
 
-  TrimApplier(RocksDB db, CommandApplier entry, ExpiryIndex.All indexes) {
+  TrimApplier(ReadableDb db, CommandApplier entry, ExpiryIndex.All indexes) {
     this.db = db;
     this.entry = entry;
     this.indexes = indexes;

@@ -8,9 +8,9 @@ import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.Arrays;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -66,7 +66,7 @@ public final class ExpiryIndex {
    * @param messages the delayed ones
    */
   public record All(ExpiryIndex entries, ExpiryIndex replies, ExpiryIndex timers, ExpiryIndex messages) {
-    public static All load(RocksDB db, ReadOptions uncached) throws RocksDBException {
+    public static All load(ReadableDb db, ReadOptions uncached) throws RocksDBException {
       return new All(ExpiryIndex.load(db, Expiring.ENTRIES, uncached),
           ExpiryIndex.load(db, Expiring.REPLIES, uncached), ExpiryIndex.load(db, Expiring.TIMERS, uncached),
           ExpiryIndex.load(db, Expiring.MESSAGES, uncached));
@@ -87,7 +87,7 @@ public final class ExpiryIndex {
     }
   }
 
-  private static ExpiryIndex load(RocksDB db, Expiring kind, ReadOptions uncached) throws RocksDBException {
+  private static ExpiryIndex load(ReadableDb db, Expiring kind, ReadOptions uncached) throws RocksDBException {
     ExpiryIndex index = new ExpiryIndex(kind, uncached);
     try (RangeIterator pointers = RangeIterator.toEndOfSpace(db, index.from)) {
       index.stopAt(pointers.first(), index.from);
@@ -156,7 +156,7 @@ public final class ExpiryIndex {
    * @param recorded is told each entry that is removed; null for none
    * @return how many entries it removes
    */
-  public int remove(RocksDB db, RawWriteBatch changes, RangeClearer anchored, long upToMs, int limit,
+  public int remove(ReadableDb db, RawWriteBatch changes, RangeClearer anchored, long upToMs, int limit,
       boolean mayBeStale, FeedRecord.Builder recorded) throws RocksDBException {
     int removed = 0;
     byte[] last = from;
@@ -204,7 +204,7 @@ public final class ExpiryIndex {
   }
 
   /** Notes that the changes were written, and finds the next pointer if they have removed the first one. */
-  public void written(RocksDB db) throws RocksDBException {
+  public void written(ReadableDb db) throws RocksDBException {
     if (added != null) {
       added.written();
     }
@@ -220,7 +220,7 @@ public final class ExpiryIndex {
    * Adds the removal of an entry's pointer to a batch, if the entry has one. The entry itself is about to be deleted or
    * overwritten.
    */
-  public void removePointer(RocksDB db, RawWriteBatch changes, byte[] key) throws RocksDBException {
+  public void removePointer(ReadableDb db, RawWriteBatch changes, byte[] key) throws RocksDBException {
     long expiresMs = readBytes < maxReadBytes ? expiryOf(db, key) : 0;
     if (expiresMs != 0) {
       removePointer(changes, key, expiresMs);
@@ -231,7 +231,7 @@ public final class ExpiryIndex {
    * Adds the removal of the pointers to a partition's records, which are about to be deleted as a range. Those beyond
    * the first {@value #MAX_DROPPED} records, or beyond {@link #MAX_READ_BYTES}, stay until their time.
    */
-  public void removePointersOf(RocksDB db, RawWriteBatch changes, byte[] prefix) throws RocksDBException {
+  public void removePointersOf(ReadableDb db, RawWriteBatch changes, byte[] prefix) throws RocksDBException {
     byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES];
     try (RangeIterator range = new RangeIterator(db, prefix, KeyLayout.afterAll(prefix), null)) {
       RocksIterator records = range.first();
@@ -254,7 +254,7 @@ public final class ExpiryIndex {
    * Adds the removal of a pointer to a batch, and that of its entry unless that has another time meanwhile. Returns
    * whether it removes the entry.
    */
-  public boolean remove(RocksDB db, RawWriteBatch changes, byte[] key, long expiresMs) throws RocksDBException {
+  public boolean remove(ReadableDb db, RawWriteBatch changes, byte[] key, long expiresMs) throws RocksDBException {
     removePointer(changes, key, expiresMs);
     boolean isCurrent = expiryOf(db, key) == expiresMs;
     if (isCurrent) {
@@ -264,11 +264,11 @@ public final class ExpiryIndex {
   }
 
   /** Returns when a stored entry expires; 0 when it does not, or is absent. */
-  private long expiryOf(RocksDB db, byte[] key) throws RocksDBException {
+  private long expiryOf(ReadableDb db, byte[] key) throws RocksDBException {
     byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES];
     int length = db.get(uncached, key, header); // of the whole value
     readBytes += key.length + Math.max(0, length);
-    return length == RocksDB.NOT_FOUND ? 0 : KeyLayout.expiresMs(header);
+    return length == ReadableDb.NOT_FOUND ? 0 : KeyLayout.expiresMs(header);
   }
 
   /** Asserts that a search begins at the next time. A negative time is exempt, because its pointer sorts last. */

@@ -7,6 +7,7 @@ import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.JournalLayout.Change;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -59,7 +59,7 @@ public final class Journal {
   }
 
   /** Reads a journal, and writes nothing. Throws {@code CORRUPT_DATA}. */
-  public static Journal load(RocksDB db, JournalLayout layout) throws RocksDBException {
+  public static Journal load(ReadableDb db, JournalLayout layout) throws RocksDBException {
     Journal journal = new Journal(layout);
     RangeIterator.forEach(db, layout.prefix(), each -> journal.replay(each.key(), each.value()));
     return journal;
@@ -80,13 +80,13 @@ public final class Journal {
   }
 
   /** Returns a record's value, which the caller does not change, or null. */
-  public byte[] get(RocksDB db, byte[] key) throws RocksDBException {
+  public byte[] get(ReadableDb db, byte[] key) throws RocksDBException {
     Unwritten change = unwritten.get(key);
     return change == null ? db.get(key) : change.value;
   }
 
   /** Returns the keys of the records from one key, included, to another, excluded. */
-  public NavigableSet<byte[]> keys(RocksDB db, byte[] first, byte[] end) throws RocksDBException {
+  public NavigableSet<byte[]> keys(ReadableDb db, byte[] first, byte[] end) throws RocksDBException {
     NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     RangeIterator.forEach(db, first, end, each -> keys.add(each.key()));
     unwritten.subMap(first, end).forEach((key, change) -> {

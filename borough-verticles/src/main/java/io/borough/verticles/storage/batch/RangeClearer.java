@@ -2,6 +2,7 @@ package io.borough.verticles.storage.batch;
 
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.borough.verticles.storage.rocks.RocksFailures;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Status;
@@ -30,7 +30,7 @@ public final class RangeClearer {
   private static final long MAX_ENTRY_BYTES = 4 << 20; // the shard applies nothing else while they are read
   private static final byte[] NO_BYTES = {};
 
-  private final RocksDB db;
+  private final ReadableDb db;
   private final RawWriteBatch batch;
   private final EmptyRanges empty;
   private final NavigableSet<byte[]> staged = new TreeSet<>(Arrays::compareUnsigned); // put, and not cleared since
@@ -38,7 +38,7 @@ public final class RangeClearer {
   private int batchPosition = RawWriteBatch.FIRST_CHANGE; // the puts before it are noted
   private long readBytes;
 
-  public RangeClearer(RocksDB db, RawWriteBatch batch, EmptyRanges empty) {
+  public RangeClearer(ReadableDb db, RawWriteBatch batch, EmptyRanges empty) {
     this.db = db;
     this.batch = batch;
     this.empty = empty;
@@ -62,7 +62,7 @@ public final class RangeClearer {
     } else {
       for (byte[] key : stored) {
         // A key that a range tombstone hides may be an erased one, which must not reach a file again.
-        if (!own.contains(key) && !deleted.contains(key) && db.get(key, NO_BYTES) != RocksDB.NOT_FOUND) {
+        if (!own.contains(key) && !deleted.contains(key) && db.get(key, NO_BYTES) != ReadableDb.NOT_FOUND) {
           delete(key);
         }
       }

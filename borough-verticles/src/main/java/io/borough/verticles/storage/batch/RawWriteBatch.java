@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -136,9 +135,9 @@ public final class RawWriteBatch {
   }
 
   /** Writes the batch atomically, to the database's overlay if that takes it. Every later read sees the batch. */
-  public void writeTo(RocksDB db, WriteOptions options) throws RocksDBException {
+  public void writeTo(OverlaidRocksDb db, WriteOptions options) throws RocksDBException {
     assert seal() || broken("a batch is written twice");
-    if (!(rangeDeletions == 0 && db instanceof OverlaidRocksDb overlaid && overlaid.writeBack(bytes, length, count))) {
+    if (!(rangeDeletions == 0 && db.writeBack(bytes, length, count))) {
       try (WriteBatch batch = toBatch()) {
         db.write(options, batch);
       }

@@ -3,6 +3,7 @@ package io.borough.verticles.storage.compaction;
 import io.borough.error.StorageException;
 import io.borough.verticles.statemachine.ShardStore.Reclaimed;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
+import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,7 +15,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.rocksdb.LiveFileMetaData;
-import org.rocksdb.RocksDB;
 
 /**
  * Finds the tables of one database that are largely obsolete, and compacts them. RocksDB compacts when levels grow, so
@@ -51,7 +51,7 @@ public final class StoreCompactor {
    * @param compaction compacts the key range of a table
    */
   public Reclaimed step(long roomBytes, boolean urgent, Consumer<CompactionPlan.Table> compaction) {
-    List<LiveFileMetaData> tables = database.use("list the tables", RocksDB::getLiveFilesMetaData);
+    List<LiveFileMetaData> tables = database.use("list the tables", OverlaidRocksDb::getLiveFilesMetaData);
     Set<String> names = namesOf(tables);
     examined.keySet().retainAll(names);
     if (tables.stream().mapToLong(LiveFileMetaData::size).sum() < CompactionPlan.MIN_FREED_BYTES) {

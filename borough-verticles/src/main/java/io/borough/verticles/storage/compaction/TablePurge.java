@@ -10,6 +10,7 @@ import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Trait;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.ManifestRenewal;
+import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.rocksdb.LiveFileMetaData;
-import org.rocksdb.RocksDB;
 
 /**
  * Frees the files of one database of the keys and values that some partitions have removed or overwritten so far.
@@ -53,7 +53,7 @@ public final class TablePurge {
     this.database = database;
     this.settings = settings;
     this.compaction = compaction;
-    this.sequence = database.use("read the last sequence", RocksDB::getLatestSequenceNumber);
+    this.sequence = database.use("read the last sequence", OverlaidRocksDb::getLatestSequenceNumber);
     database.flush();
     List<KeySpace> scattered = KeySpace.where(each -> each.is(Trait.CONTENT) && !each.isByPartition());
     ranges.add(new Range(scattered.get(0).prefix(), KeyLayout.afterAll(scattered.get(scattered.size() - 1).prefix())));
@@ -122,6 +122,6 @@ public final class TablePurge {
   }
 
   private List<LiveFileMetaData> tables() {
-    return database.use("list the tables", RocksDB::getLiveFilesMetaData);
+    return database.use("list the tables", OverlaidRocksDb::getLiveFilesMetaData);
   }
 }

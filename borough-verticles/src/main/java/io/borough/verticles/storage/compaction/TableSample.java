@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.compaction;
 
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -9,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
@@ -43,7 +43,7 @@ final class TableSample {
   }
 
   /** Reads a table of a database. */
-  static TableSample of(RocksDB db, Path table, RocksSettings settings) throws RocksDBException {
+  static TableSample of(OverlaidRocksDb db, Path table, RocksSettings settings) throws RocksDBException {
     try (SstFileReader reader = new SstFileReader(settings.existing())) {
       reader.open(table.toString());
       TableProperties properties = reader.getTableProperties();
@@ -87,7 +87,7 @@ final class TableSample {
   }
 
   /** Looks up the drawn records that were not obsolete the last time. */
-  void compareWith(RocksDB db, ReadOptions uncached) throws RocksDBException {
+  void compareWith(OverlaidRocksDb db, ReadOptions uncached) throws RocksDBException {
     for (int i = current.size() - 1; i >= 0; i--) {
       Drawn drawn = current.get(i);
       byte[] header = new byte[drawn.header().length];

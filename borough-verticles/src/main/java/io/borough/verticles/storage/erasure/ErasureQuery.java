@@ -13,10 +13,10 @@ import io.borough.verticles.storage.query.QueryTable;
 import io.borough.verticles.storage.query.QueryTable.Effort;
 import io.borough.verticles.storage.query.ReadableStore;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -63,7 +63,7 @@ public final class ErasureQuery {
     return Long.compareUnsigned(first, point) <= 0 && Long.compareUnsigned(point, last) <= 0;
   }
 
-  private static List<CompleteErasure> complete(RocksDB db, ErasuresRequest request, LongPredicate wanted)
+  private static List<CompleteErasure> complete(ReadableDb db, ErasuresRequest request, LongPredicate wanted)
       throws RocksDBException {
     String hash = request.partition() == null ? null : CompleteErasure.hashOf(request.partition());
     byte[] first = ErasureLayout.complete(request.revision());

@@ -8,13 +8,13 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace.Effect;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -34,7 +34,7 @@ final class ErasureSweep {
       .filter(kind -> kind.pointers().onErasure() == Effect.SWEPT || kind.records().onErasure() == Effect.EMPTIED)
       .sorted(Comparator.comparing(Expiring::pointers)).toList();
 
-  private final RocksDB db;
+  private final ReadableDb db;
   private final RawWriteBatch batch;
   private final ExpiryIndex.All indexes;
   private final Map<String, Long> revisions = new HashMap<>(); // of each partition's last erasure
@@ -42,7 +42,7 @@ final class ErasureSweep {
   private long work;
   private boolean changed;
 
-  ErasureSweep(RocksDB db, RawWriteBatch batch, ExpiryIndex.All indexes, List<OpenErasure> erasures) {
+  ErasureSweep(ReadableDb db, RawWriteBatch batch, ExpiryIndex.All indexes, List<OpenErasure> erasures) {
     this.db = db;
     this.batch = batch;
     this.indexes = indexes;
@@ -98,7 +98,7 @@ final class ErasureSweep {
     byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES];
     int length = db.get(key, header);
     work += LOOKUP_WORK + (key.length + Math.max(0, length)) / BYTES_PER_WORK;
-    if (length == RocksDB.NOT_FOUND || KeyLayout.expiresMs(header) != pointerMs) {
+    if (length == ReadableDb.NOT_FOUND || KeyLayout.expiresMs(header) != pointerMs) {
       indexOf(kind).removePointer(batch, key, pointerMs);
       changed = true;
     } else if (kind.records().onErasure() == Effect.EMPTIED && length > header.length

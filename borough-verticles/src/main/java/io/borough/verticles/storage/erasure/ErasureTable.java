@@ -14,6 +14,7 @@ import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -54,7 +54,7 @@ public final class ErasureTable {
    *
    * @throws io.borough.error.StorageException {@code CORRUPT_DATA} when a record cannot be read
    */
-  public static ErasureTable load(RocksDB db, LongSupplier oldestReply) throws RocksDBException {
+  public static ErasureTable load(ReadableDb db, LongSupplier oldestReply) throws RocksDBException {
     ErasureTable table = new ErasureTable(oldestReply);
     read(db, KeySpace.OPEN_ERASURE, OpenErasure.class, each -> table.byRevision.put(each.revision(), each));
     read(db, KeySpace.COMPLETE_ERASURE, CompleteErasure.class, each -> table.complete.add(each.revision()));
@@ -64,7 +64,7 @@ public final class ErasureTable {
     return table;
   }
 
-  private static <R extends Record> void read(RocksDB db, KeySpace space, Class<R> type, Consumer<R> reader)
+  private static <R extends Record> void read(ReadableDb db, KeySpace space, Class<R> type, Consumer<R> reader)
       throws RocksDBException {
     RangeIterator.forEach(db, space.prefix(), each -> reader.accept(ErasureLayout.read(type, each.value())));
   }
@@ -170,7 +170,7 @@ public final class ErasureTable {
   }
 
   /** Applies an entry of the kind {@link io.borough.verticles.entry.LogEntry.Erasure}. */
-  public void apply(RocksDB db, RawWriteBatch batch, ExpiryIndex.All indexes, ErasureStep step)
+  public void apply(ReadableDb db, RawWriteBatch batch, ExpiryIndex.All indexes, ErasureStep step)
       throws RocksDBException {
     if (step.completed().isEmpty()) {
       sweep(db, batch, indexes);
@@ -183,7 +183,7 @@ public final class ErasureTable {
     }
   }
 
-  private void sweep(RocksDB db, RawWriteBatch batch, ExpiryIndex.All indexes) throws RocksDBException {
+  private void sweep(ReadableDb db, RawWriteBatch batch, ExpiryIndex.All indexes) throws RocksDBException {
     long before = sweep == null ? Math.min(index, oldestReply.getAsLong()) : sweep.beforeIndex();
     List<OpenErasure> served =
         open.stream().filter(each -> !each.isSwept() && (!each.awaitsReplies() || each.index() < before)).toList();

@@ -13,13 +13,13 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.query.SnapshotCursor;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -57,7 +57,7 @@ public final class FeedSnapshotCursor extends SnapshotCursor {
   }
 
   @Override
-  protected ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException {
+  protected ScanPage read(ReadableDb db, long id, Buffer seek) throws RocksDBException {
     if (seek != null) {
       return new ScanPage(id, List.of(), false);
     }
@@ -84,7 +84,7 @@ public final class FeedSnapshotCursor extends SnapshotCursor {
   }
 
   /** Reads the revision through the snapshot: the store's own may be later, and changes would be missed. */
-  private long revision(RocksDB db) throws RocksDBException {
+  private long revision(ReadableDb db) throws RocksDBException {
     try (ReadOptions options = new ReadOptions().setSnapshot(snapshot())) {
       byte[] applied = db.get(options, KeyLayout.APPLIED_KEY);
       return (applied == null ? AppliedState.NOTHING : AppliedState.read(applied)).revision();

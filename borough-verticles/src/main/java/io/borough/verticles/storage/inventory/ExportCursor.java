@@ -18,6 +18,7 @@ import io.borough.verticles.storage.outbox.OutboxLayout;
 import io.borough.verticles.storage.query.SnapshotCursor;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.borough.verticles.storage.task.TaskLayout;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
@@ -26,7 +27,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -55,7 +55,7 @@ public final class ExportCursor extends SnapshotCursor {
   }
 
   @Override
-  protected ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException {
+  protected ScanPage read(ReadableDb db, long id, Buffer seek) throws RocksDBException {
     if (seek != null) {
       throw ErrorCode.INVALID_ARGUMENT.failure("an export cannot seek");
     }
@@ -75,12 +75,12 @@ public final class ExportCursor extends SnapshotCursor {
 
   /** Collects the items of one page. */
   private final class Page {
-    private final RocksDB db;
+    private final ReadableDb db;
     private final ReadOptions options;
     private final List<ScanEntry> items = new ArrayList<>();
     private long bytes;
 
-    Page(RocksDB db, ReadOptions options) {
+    Page(ReadableDb db, ReadOptions options) {
       this.db = db;
       this.options = options;
     }

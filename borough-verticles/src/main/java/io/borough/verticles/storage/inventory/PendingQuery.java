@@ -31,6 +31,7 @@ import io.borough.verticles.storage.query.PartitionQueries;
 import io.borough.verticles.storage.query.QueryTable;
 import io.borough.verticles.storage.query.QueryTable.Effort;
 import io.borough.verticles.storage.query.ReadableStore;
+import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.borough.verticles.storage.task.TaskLayout;
 import io.vertx.core.buffer.Buffer;
@@ -38,7 +39,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -80,7 +80,7 @@ public final class PendingQuery {
         current -> current.use("count pending work", db -> new PendingQuery(request, arc, ticker).read(db))));
   }
 
-  private PendingPage read(RocksDB db) throws RocksDBException {
+  private PendingPage read(OverlaidRocksDb db) throws RocksDBException {
     byte[] from = request.from() == null ? startOf(SPACES.get(0)) : request.from().getBytes();
     for (KeySpace space : SPACES.stream().dropWhile(each -> each.id() != from[0]).toList()) {
       try (RangeIterator range = RangeIterator.toEndOfSpace(db, space.id() == from[0] ? from : startOf(space))) {
@@ -110,7 +110,7 @@ public final class PendingQuery {
     return new PendingPage(request.shard(), List.copyOf(counts.values()), next, arc == null ? null : arc.last());
   }
 
-  private void addRecord(RocksDB db, KeySpace space, byte[] key, byte[] value) throws RocksDBException {
+  private void addRecord(OverlaidRocksDb db, KeySpace space, byte[] key, byte[] value) throws RocksDBException {
     String holder = KeyLayout.partition(key);
     switch (space) {
       case TIMER -> {
@@ -137,7 +137,7 @@ public final class PendingQuery {
   }
 
   /** Reads a task again, together with its content: that may have become an outcome since the iterator was made. */
-  private static TaskCallbacks callbacksOf(RocksDB db, byte[] key) throws RocksDBException {
+  private static TaskCallbacks callbacksOf(OverlaidRocksDb db, byte[] key) throws RocksDBException {
     List<byte[]> both = db.multiGetAsList(List.of(key, TaskLayout.content(key))); // of one moment
     if (both.get(0) == null || both.get(1) == null) {
       return TaskCallbacks.NONE;

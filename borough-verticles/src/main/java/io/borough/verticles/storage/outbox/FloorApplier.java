@@ -7,7 +7,7 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeyLayout;
-import org.rocksdb.RocksDB;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -66,7 +66,7 @@ public final class FloorApplier {
    *
    * @param arc the store's; null while it has none, or has records outside it
    */
-  public boolean apply(RocksDB db, RawWriteBatch batch, OutboxSweep step, Arc arc) throws RocksDBException {
+  public boolean apply(ReadableDb db, RawWriteBatch batch, OutboxSweep step, Arc arc) throws RocksDBException {
     if (arc == null || !step.receivers().covers(arc)) {
       return false;
     }

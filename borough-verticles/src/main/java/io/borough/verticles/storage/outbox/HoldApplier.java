@@ -13,7 +13,7 @@ import io.borough.verticles.storage.batch.CommittedEntry;
 import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
-import org.rocksdb.RocksDB;
+import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
@@ -88,7 +88,7 @@ public final class HoldApplier {
   }
 
   /** Forgets the hold, so that a new cluster can begin with any token. */
-  public void forget(RocksDB db, WriteOptions writes) throws RocksDBException {
+  public void forget(OverlaidRocksDb db, WriteOptions writes) throws RocksDBException {
     db.delete(writes, KeyLayout.HOLD_KEY);
     state = MessageHold.State.NONE;
   }

@@ -17,6 +17,7 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.outbox.OutboxLayout.Letter;
 import io.borough.verticles.storage.outbox.OutboxLayout.Queue;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -35,7 +35,7 @@ import org.rocksdb.RocksDBException;
 public final class OutboxApplier {
   private static final Buffer NO_FAILURE = Buffer.buffer();
 
-  private final RocksDB db;
+  private final ReadableDb db;
   private final RawWriteBatch batch;
   private final ExpiryIndex delayedIndex;
   private final FloorApplier floors;
@@ -57,7 +57,7 @@ public final class OutboxApplier {
    *
    * @param timersMs the time by which timers run
    */
-  public OutboxApplier(RocksDB db, RawWriteBatch batch, OutboxRecords records, ExpiryIndex delayedIndex,
+  public OutboxApplier(ReadableDb db, RawWriteBatch batch, OutboxRecords records, ExpiryIndex delayedIndex,
       FloorApplier floors, long timersMs) throws RocksDBException {
     this.formerTotals = records.get(db, OutboxLayout.TOTALS_KEY);
     OutboxTotals before = OutboxLayout.totalsOf(formerTotals);

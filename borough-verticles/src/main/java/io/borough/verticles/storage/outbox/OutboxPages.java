@@ -14,11 +14,11 @@ import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.outbox.OutboxLayout.Letter;
 import io.borough.verticles.storage.outbox.OutboxLayout.Queue;
 import io.borough.verticles.storage.query.ReadableStore;
+import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
@@ -28,14 +28,14 @@ public final class OutboxPages {
   private static final int MAX_ITEMS = 1_000;
   private static final int PAGE_BYTES = 1 << 20;
 
-  private final RocksDB db;
+  private final OverlaidRocksDb db;
   private final byte[] prefix;
   private final int limit;
   private int items;
   private long bytes;
   private boolean more;
 
-  private OutboxPages(RocksDB db, byte[] prefix, int limit) {
+  private OutboxPages(OverlaidRocksDb db, byte[] prefix, int limit) {
     this.db = db;
     this.prefix = prefix;
     this.limit = Math.min(limit, MAX_ITEMS);

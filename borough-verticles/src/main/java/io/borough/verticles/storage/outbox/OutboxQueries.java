@@ -32,12 +32,12 @@ import io.borough.verticles.storage.outbox.OutboxLayout.Queue;
 import io.borough.verticles.storage.query.QueryTable;
 import io.borough.verticles.storage.query.QueryTable.Effort;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -147,7 +147,7 @@ public final class OutboxQueries {
     }));
   }
 
-  private static DueMessages dueOfSender(RocksDB db, DueMessagesRequest request) throws RocksDBException {
+  private static DueMessages dueOfSender(ReadableDb db, DueMessagesRequest request) throws RocksDBException {
     byte[] prefix = KeySpace.DELAYED.key(KeyLayout.prefix(request.sender()));
     TreeSet<DueMessage> oldest =
         new TreeSet<>(Comparator.comparingLong(DueMessage::dueMs).thenComparingLong(DueMessage::number));
@@ -174,13 +174,13 @@ public final class OutboxQueries {
 
   /** Reads one receiver's batch. It needs no snapshot: a queue grows at its end, and loses only what has arrived. */
   private static final class BatchReader {
-    private final RocksDB db;
+    private final ReadableDb db;
     private final BatchesRequest request;
     private final long maxBytes;
     private int messages;
     private long bytes;
 
-    BatchReader(RocksDB db, BatchesRequest request, long maxBytes) {
+    BatchReader(ReadableDb db, BatchesRequest request, long maxBytes) {
       this.db = db;
       this.request = request;
       this.maxBytes = maxBytes;

@@ -7,11 +7,11 @@ import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.batch.Journal;
 import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -64,7 +64,7 @@ public final class OutboxRecords {
   }
 
   /** Returns a record's value, which the caller does not change, or null. */
-  public byte[] get(RocksDB db, byte[] stored) throws RocksDBException {
+  public byte[] get(ReadableDb db, byte[] stored) throws RocksDBException {
     byte[] value = isCached(stored) ? cached.get(new Key(stored)) : null;
     if (value == null) {
       value = journal.get(db, stored);

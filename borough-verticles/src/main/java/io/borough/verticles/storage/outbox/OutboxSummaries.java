@@ -22,13 +22,13 @@ import io.borough.verticles.storage.query.PartitionQueries;
 import io.borough.verticles.storage.query.PartitionWalk;
 import io.borough.verticles.storage.query.ReadableStore;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -53,7 +53,7 @@ public final class OutboxSummaries {
       this.longestWaitMs = longestWaitMs;
     }
 
-    void add(RocksDB db, byte[] key, Queue queue) throws RocksDBException {
+    void add(ReadableDb db, byte[] key, Queue queue) throws RocksDBException {
       try (RangeIterator range = new RangeIterator(db, OutboxLayout.message(KeySpace.MESSAGE, key, queue.first()),
           OutboxLayout.message(KeySpace.MESSAGE, key, queue.last() + 1), null)) {
         RocksIterator first = range.first();
@@ -107,7 +107,7 @@ public final class OutboxSummaries {
   }
 
   /** Returns the first few partitions that have dead letters, with one seek for each. */
-  private static List<String> withDeadLetters(RocksDB db, Arc arc) throws RocksDBException {
+  private static List<String> withDeadLetters(ReadableDb db, Arc arc) throws RocksDBException {
     List<String> names = new ArrayList<>();
     try (RangeIterator range = RangeIterator.toEndOfSpace(db, startOf(DEAD_LETTER, arc))) {
       RocksIterator letters = range.first();
@@ -129,7 +129,7 @@ public final class OutboxSummaries {
         current.use("list outboxes", db -> list(db, arc, request, () -> ticker.nanos() - untilNanos >= 0))));
   }
 
-  private static OutboxesPage list(RocksDB db, Arc arc, OutboxesRequest request, BooleanSupplier isLate)
+  private static OutboxesPage list(ReadableDb db, Arc arc, OutboxesRequest request, BooleanSupplier isLate)
       throws RocksDBException {
     Long end = arc == null ? null : arc.last();
     List<KeySpace> spaces = List.of(request.all() ? KeySpace.OUTBOX_COUNT : KeySpace.QUEUE, DEAD_LETTER);
@@ -153,7 +153,8 @@ public final class OutboxSummaries {
     return new OutboxesPage(request.shard(), found, last, end);
   }
 
-  private static ListedOutbox summary(RocksDB db, String partition, OutboxesRequest request) throws RocksDBException {
+  private static ListedOutbox summary(ReadableDb db, String partition, OutboxesRequest request)
+      throws RocksDBException {
     byte[] prefix = KeyLayout.prefix(partition);
     Ages ages = new Ages(request.nowMs(), Objects.requireNonNullElse(request.longestWaitMs(), Long.MAX_VALUE));
     int dead = 0;

@@ -14,9 +14,9 @@ import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.outbox.OutboxLayout.Letter;
 import io.borough.verticles.storage.outbox.OutboxLayout.Queue;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.vertx.core.buffer.Buffer;
 import java.util.EnumSet;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -24,7 +24,7 @@ import org.rocksdb.RocksDBException;
  * finds each message, and that the counts equal the records. One thread; blocks on the disk.
  */
 public final class OutboxVerifier {
-  private final RocksDB db;
+  private final ReadableDb db;
   private final long revision;
   private final Arc whole;
   private long skipped; // what the numbers of messages add to their revisions
@@ -40,7 +40,7 @@ public final class OutboxVerifier {
    * @param revision the last that the database has given
    * @param whole outside it a trim has removed some records and not others, so those only count; may be null
    */
-  public OutboxVerifier(RocksDB db, long revision, Arc whole) {
+  public OutboxVerifier(ReadableDb db, long revision, Arc whole) {
     this.db = db;
     this.revision = revision;
     this.whole = whole;

@@ -5,24 +5,24 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Trait;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /** Finds the names of partitions by their points on the ring, or by their beginning. One thread; blocks on the disk. */
 public final class NameSearch {
-  private final RocksDB db;
+  private final ReadableDb db;
   private final Set<String> names = new TreeSet<>();
 
-  private NameSearch(RocksDB db) {
+  private NameSearch(ReadableDb db) {
     this.db = db;
   }
 
   /** Returns the partitions at some points that have any content, or a pointer to content that was removed. */
-  public static Set<String> at(RocksDB db, Set<Long> points) throws RocksDBException {
+  public static Set<String> at(ReadableDb db, Set<Long> points) throws RocksDBException {
     NameSearch search = new NameSearch(db);
     for (KeySpace space : KeySpace.where(each -> each.is(Trait.CONTENT) && each.isByPartition())) {
       for (long point : points) {
@@ -38,7 +38,7 @@ public final class NameSearch {
   }
 
   /** Returns the partitions that have entries, and whose names begin with a text. */
-  public static Set<String> of(RocksDB db, String beginning) throws RocksDBException {
+  public static Set<String> of(ReadableDb db, String beginning) throws RocksDBException {
     NameSearch search = new NameSearch(db);
     search.addKeys(KeySpace.ENTRY.prefix(), name -> name.startsWith(beginning));
     return search.names;

@@ -11,12 +11,12 @@ import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Trait;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Lists the partitions of a store that have an entry, a timer or a task, by reading every name. Any thread. */
@@ -40,7 +40,7 @@ public final class PartitionQueries {
         store.onCurrent(current -> current.use("list partitions", db -> list(db, arc, request, untilNanos, ticker))));
   }
 
-  private static PartitionsPage list(RocksDB db, Arc arc, PartitionsRequest request, long untilNanos, Ticker ticker)
+  private static PartitionsPage list(ReadableDb db, Arc arc, PartitionsRequest request, long untilNanos, Ticker ticker)
       throws RocksDBException {
     Long end = arc == null ? null : arc.last();
     List<String> names = new ArrayList<>();

@@ -3,10 +3,10 @@ package io.borough.verticles.storage.query;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -25,7 +25,7 @@ public final class PartitionWalk implements AutoCloseable {
   private byte[] from; // as a key of any space; the partitions before it are passed
 
   /** Begins behind a partition or, when that is null, at a point of the ring. */
-  public PartitionWalk(RocksDB db, List<KeySpace> spaces, long point, String after) {
+  public PartitionWalk(ReadableDb db, List<KeySpace> spaces, long point, String after) {
     from = after == null ? KeyLayout.from(point) : KeyLayout.afterAll(KeyLayout.prefix(after));
     for (KeySpace space : spaces) {
       positions.add(new Position(space, RangeIterator.toEndOfSpace(db, space.key(from))));

@@ -7,9 +7,9 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
@@ -51,10 +51,10 @@ public abstract class SnapshotCursor {
   public abstract boolean held();
 
   /** Reads what {@link #page} returns, from an open snapshot. */
-  protected abstract ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException;
+  protected abstract ScanPage read(ReadableDb db, long id, Buffer seek) throws RocksDBException;
 
   /** Reads a large page of at most so many entries, or an ordinary page if the cursor has no large ones. */
-  protected ScanPage readLarge(RocksDB db, long id, Buffer seek, int entries) throws RocksDBException {
+  protected ScanPage readLarge(ReadableDb db, long id, Buffer seek, int entries) throws RocksDBException {
     return read(db, id, seek);
   }
 

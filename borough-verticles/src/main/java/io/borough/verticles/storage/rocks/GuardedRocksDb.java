@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 public final class GuardedRocksDb {
   /** A call to an open database. */
   public interface Access<T> {
-    T in(RocksDB db) throws RocksDBException;
+    T in(OverlaidRocksDb db) throws RocksDBException;
   }
 
   private static final Logger LOG = EscapingLogger.of(GuardedRocksDb.class);
@@ -270,7 +270,7 @@ public final class GuardedRocksDb {
     return use("list the tables of " + folder, this::tablesOf);
   }
 
-  private Set<Path> tablesOf(RocksDB rocks) {
+  private Set<Path> tablesOf(OverlaidRocksDb rocks) {
     Set<Path> tables = new LinkedHashSet<>();
     for (LiveFileMetaData live : rocks.getLiveFilesMetaData()) {
       tables.add(folder.resolve(nameOf(live)));
@@ -384,7 +384,7 @@ public final class GuardedRocksDb {
         options.setBottommostLevelCompaction(lowest);
         begin(options);
         try {
-          rocks.compactRange(rocks.getDefaultColumnFamily(), from, to, options);
+          db.compactRange(db.getDefaultColumnFamily(), from, to, options);
         } catch (RocksDBException e) {
           if (RocksFailures.codeOf(e) == Status.Code.Incomplete) {
             throw ErrorCode.STOPPED.failure("the compaction was ended");
@@ -420,7 +420,7 @@ public final class GuardedRocksDb {
     }
     try {
       use("resume the compactions of " + folder, rocks -> {
-        rocks.enableAutoCompaction(List.of(rocks.getDefaultColumnFamily()));
+        db.enableAutoCompaction(List.of(db.getDefaultColumnFamily()));
         return null;
       });
       paused = false;

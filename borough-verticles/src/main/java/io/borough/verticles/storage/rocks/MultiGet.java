@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
@@ -34,12 +33,12 @@ public final class MultiGet {
    * @param bounds of all values together; not checked for a single key
    * @throws io.borough.error.RejectedException {@code BATCH_TOO_LARGE} when the values have more bytes
    */
-  public List<ReadResult> read(RocksDB db, List<byte[]> keys, ReadBounds bounds) throws RocksDBException {
+  public List<ReadResult> read(OverlaidRocksDb db, List<byte[]> keys, ReadBounds bounds) throws RocksDBException {
     return keys.size() == 1 ? List.of(KeyLayout.found(db.get(keys.get(0)))) : readMany(db, keys, bounds);
   }
 
   /** Reads keys of different callers, which need no common moment and therefore no snapshot. */
-  public List<ReadResult> readEach(RocksDB db, List<byte[]> keys) throws RocksDBException {
+  public List<ReadResult> readEach(OverlaidRocksDb db, List<byte[]> keys) throws RocksDBException {
     if (keys.size() == 1) {
       List<ReadResult> found = List.of(KeyLayout.found(db.get(keys.get(0))));
       recent.note(found);
@@ -50,7 +49,7 @@ public final class MultiGet {
     }
   }
 
-  private List<ReadResult> readMany(RocksDB db, List<byte[]> keys, ReadBounds bounds) throws RocksDBException {
+  private List<ReadResult> readMany(OverlaidRocksDb db, List<byte[]> keys, ReadBounds bounds) throws RocksDBException {
     Snapshot snapshot = db.getSnapshot();
     try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
       List<ReadResult> found = new ArrayList<>(keys.size());
@@ -72,7 +71,7 @@ public final class MultiGet {
     }
   }
 
-  private List<ReadResult> getSome(RocksDB db, ReadOptions options, List<byte[]> keys) throws RocksDBException {
+  private List<ReadResult> getSome(OverlaidRocksDb db, ReadOptions options, List<byte[]> keys) throws RocksDBException {
     List<byte[]> values = recent.wereMostlyAbsent() ? null : db.multiGetAsList(options, keys);
     List<ReadResult> found = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {

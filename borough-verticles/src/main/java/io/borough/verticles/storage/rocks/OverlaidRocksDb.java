@@ -1,11 +1,14 @@
 package io.borough.verticles.storage.rocks;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -18,19 +21,16 @@ import org.rocksdb.WriteOptions;
  * A database as {@link GuardedRocksDb#use} shows it, in which the batches of its {@link WriteOverlay} seem written.
  * Point reads look into the overlay, and all other calls that read or write records drain the overlay first.
  *
- * <p>A method that is not overridden here goes to the same native database, and passes the overlay by. {@code
- * ArchitectureTest} lists those that the product may call.
+ * <p>The methods have RocksDB's names. None returns the native database, so no caller can pass the overlay by.
  *
  * <p>Thread: any; one at a time calls {@link #writeBack}.
  */
-public final class OverlaidRocksDb extends RocksDB {
+public final class OverlaidRocksDb implements ReadableDb {
   private final RocksDB db;
   private final WriteOverlay overlay;
   private final AtomicLong records = new AtomicLong();
 
   OverlaidRocksDb(RocksDB db, WriteOverlay overlay) {
-    super(db.getNativeHandle());
-    disOwnNativeHandle(); // so that only GuardedRocksDb can close the database
     this.db = db;
     this.overlay = overlay;
   }
@@ -90,14 +90,12 @@ public final class OverlaidRocksDb extends RocksDB {
   }
 
   /** Reads keys as they all were at one moment. */
-  @Override
   public List<byte[]> multiGetAsList(List<byte[]> keys) throws RocksDBException {
     overlay.drain();
     return db.multiGetAsList(keys);
   }
 
   /** Reads keys at the snapshot of the options. Without a snapshot, each key is read at a moment of its own. */
-  @Override
   public List<byte[]> multiGetAsList(ReadOptions options, List<byte[]> keys) throws RocksDBException {
     if (!needsOverlay(options)) {
       return db.multiGetAsList(options, keys);
@@ -118,7 +116,7 @@ public final class OverlaidRocksDb extends RocksDB {
     return values;
   }
 
-  @Override
+  /** Opens an iterator over all current records, which the caller closes. */
   public RocksIterator newIterator() {
     return drained().newIterator();
   }
@@ -128,22 +126,46 @@ public final class OverlaidRocksDb extends RocksDB {
     return (needsOverlay(options) ? drained() : db).newIterator(options);
   }
 
-  @Override
+  /** Keeps the current state readable until {@link #releaseSnapshot}. */
   public Snapshot getSnapshot() {
     return drained().getSnapshot();
   }
 
-  @Override
+  /** Lets compactions drop the records that only this snapshot has kept. */
+  public void releaseSnapshot(Snapshot snapshot) {
+    db.releaseSnapshot(snapshot);
+  }
+
+  /** Returns RocksDB's sequence number of the last change. */
   public long getLatestSequenceNumber() {
     return drained().getLatestSequenceNumber();
   }
 
   @Override
+  public String getName() {
+    return db.getName();
+  }
+
+  /** Returns a property as it is when RocksDB has all earlier batches. */
   public String getProperty(String name) throws RocksDBException {
     return drained().getProperty(name);
   }
 
-  /** Returns the database when it has all earlier batches. Not every method of RocksDB may throw its exception. */
+  /** Returns a numeric property of RocksDB alone. Never waits for a write, so the overlay's batches do not count. */
+  public long getLongProperty(String name) throws RocksDBException {
+    return db.getLongProperty(name);
+  }
+
+  /** Returns the present tables, which lack the records that are still in the overlay or in the write buffer. */
+  public List<LiveFileMetaData> getLiveFilesMetaData() {
+    return db.getLiveFilesMetaData();
+  }
+
+  void setDBOptions(MutableDBOptions options) throws RocksDBException {
+    db.setDBOptions(options);
+  }
+
+  /** Returns the database when it has all earlier batches. A failure to write them is thrown unchecked. */
   private RocksDB drained() {
     try {
       overlay.drain();
@@ -154,49 +176,33 @@ public final class OverlaidRocksDb extends RocksDB {
   }
 
   /** A flush that nobody awaits only frees RocksDB's memory, and must not block, so it leaves the overlay alone. */
-  @Override
   public void flush(FlushOptions options) throws RocksDBException {
     (options.waitForFlush() ? drained() : db).flush(options);
   }
 
-  @Override
+  /** Writes a checkpoint that has all earlier batches into a folder that does not exist. */
+  public void createCheckpoint(Path target) throws RocksDBException {
+    try (FlushOptions flush = new FlushOptions().setWaitForFlush(true); Checkpoint copy = Checkpoint.create(db)) {
+      flush(flush); // without RocksDB's own log, a checkpoint has only what is in files
+      copy.createCheckpoint(target.toString());
+    }
+  }
+
+  /** Writes a batch straight to RocksDB, after all earlier batches. */
   public void write(WriteOptions options, WriteBatch batch) throws RocksDBException {
     drained().write(options, batch);
     records.addAndGet(batch.count());
   }
 
-  @Override
-  public void put(byte[] key, byte[] value) throws RocksDBException {
-    drained().put(key, value);
-    records.incrementAndGet();
-  }
-
-  @Override
+  /** Puts a record straight into RocksDB, after all earlier batches. */
   public void put(WriteOptions options, byte[] key, byte[] value) throws RocksDBException {
     drained().put(options, key, value);
     records.incrementAndGet();
   }
 
-  @Override
-  public void delete(byte[] key) throws RocksDBException {
-    drained().delete(key);
-    records.incrementAndGet();
-  }
-
-  @Override
+  /** Deletes a record straight from RocksDB, after all earlier batches. */
   public void delete(WriteOptions options, byte[] key) throws RocksDBException {
     drained().delete(options, key);
     records.incrementAndGet();
-  }
-
-  @Override
-  public ColumnFamilyHandle getDefaultColumnFamily() {
-    return db.getDefaultColumnFamily();
-  }
-
-  /** Tells whether the database is open, which a {@link org.rocksdb.Checkpoint} checks in this way. */
-  @Override
-  public boolean isOwningHandle() {
-    return db.isOwningHandle();
   }
 }

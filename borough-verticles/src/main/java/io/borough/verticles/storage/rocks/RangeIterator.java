@@ -3,7 +3,6 @@ package io.borough.verticles.storage.rocks;
 import io.borough.verticles.storage.format.KeyLayout;
 import java.util.Arrays;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -33,11 +32,11 @@ public final class RangeIterator implements AutoCloseable {
    * @param end the first key behind the range
    * @param snapshot null for the current state
    */
-  public RangeIterator(RocksDB db, byte[] first, byte[] end, Snapshot snapshot) {
+  public RangeIterator(ReadableDb db, byte[] first, byte[] end, Snapshot snapshot) {
     this(db, new ReadOptions().setSnapshot(snapshot), first, end);
   }
 
-  private RangeIterator(RocksDB db, ReadOptions own, byte[] first, byte[] end) {
+  private RangeIterator(ReadableDb db, ReadOptions own, byte[] first, byte[] end) {
     lower = new Slice(first);
     upper = new Slice(end);
     options = own.setIterateLowerBound(lower).setIterateUpperBound(upper);
@@ -50,28 +49,28 @@ public final class RangeIterator implements AutoCloseable {
    * over those without counting them.
    */
   @SuppressWarnings("deprecation") // without the option the iterator is still correct, and only its bound is weaker
-  public static RangeIterator bounded(RocksDB db, byte[] first, byte[] end, int maxPassed) {
+  public static RangeIterator bounded(ReadableDb db, byte[] first, byte[] end, int maxPassed) {
     return new RangeIterator(
         db, new ReadOptions().setMaxSkippableInternalKeys(maxPassed).setIgnoreRangeDeletions(true), first, end);
   }
 
   /** Opens an iterator over a snapshot for a bulk read, whose blocks would push all others out of the block cache. */
-  public static RangeIterator uncached(RocksDB db, byte[] first, byte[] end, Snapshot snapshot) {
+  public static RangeIterator uncached(ReadableDb db, byte[] first, byte[] end, Snapshot snapshot) {
     return new RangeIterator(db, new ReadOptions().setSnapshot(snapshot).setFillCache(false), first, end);
   }
 
   /** Opens an iterator over the current state, from a key to the end of its key space. */
-  public static RangeIterator toEndOfSpace(RocksDB db, byte[] first) {
+  public static RangeIterator toEndOfSpace(ReadableDb db, byte[] first) {
     return new RangeIterator(db, first, KeyLayout.afterAll(Arrays.copyOf(first, 1)), null);
   }
 
   /** Visits the current records whose keys begin with a prefix, and returns their number. */
-  public static long forEach(RocksDB db, byte[] prefix, Visitor visitor) throws RocksDBException {
+  public static long forEach(ReadableDb db, byte[] prefix, Visitor visitor) throws RocksDBException {
     return forEach(db, prefix, KeyLayout.afterAll(prefix), visitor);
   }
 
   /** Visits the current records of a range, and returns their number. */
-  public static long forEach(RocksDB db, byte[] first, byte[] end, Visitor visitor) throws RocksDBException {
+  public static long forEach(ReadableDb db, byte[] first, byte[] end, Visitor visitor) throws RocksDBException {
     long count = 0;
     try (RangeIterator range = new RangeIterator(db, first, end, null)) {
       RocksIterator records = range.first();

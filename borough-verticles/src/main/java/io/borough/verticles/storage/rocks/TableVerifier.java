@@ -24,7 +24,6 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
@@ -82,7 +81,7 @@ public final class TableVerifier implements AutoCloseable {
   public void verifyList(Path manifest) {
     Set<String> listed = whileOpen(() -> {
       try (Options few = new Options(options).setMaxOpenFiles(OPEN_FILES);
-          RocksDB db = RocksDB.openReadOnly(few, manifest.getParent().toString())) {
+          ReadOnlyRocksDb db = ReadOnlyRocksDb.open(few, manifest.getParent())) {
         return db.getLiveFilesMetaData().stream().map(GuardedRocksDb::nameOf).collect(Collectors.toSet());
       } catch (RocksDBException e) {
         throw RocksFailures.ofOpening(e, "cannot verify " + manifest);

@@ -20,6 +20,7 @@ import io.borough.verticles.storage.outbox.HoldApplier;
 import io.borough.verticles.storage.outbox.OutboxVerifier;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadOnlyRocksDb;
 import io.borough.verticles.storage.rocks.RocksLibrary;
 import io.borough.verticles.storage.rocks.StoreFolder;
 import io.borough.verticles.storage.rocks.TableVerifier;
@@ -35,7 +36,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -99,7 +99,7 @@ public final class StoreVerifier {
   public Content verify(Path folder) {
     RocksLibrary.prepare();
     try (Options options = new Options().setCreateIfMissing(false).setParanoidChecks(true);
-        RocksDB db = RocksDB.openReadOnly(options, folder.toString())) {
+        ReadOnlyRocksDb db = ReadOnlyRocksDb.open(options, folder)) {
       List<Path> files = verifyFiles(db, folder);
       AppliedState applied = AppliedState.NOTHING;
       int format = 0;
@@ -160,7 +160,7 @@ public final class StoreVerifier {
     }
   }
 
-  private List<Path> verifyFiles(RocksDB db, Path folder) {
+  private List<Path> verifyFiles(ReadOnlyRocksDb db, Path folder) {
     List<Path> files = new ArrayList<>();
     try (TableVerifier tables = new TableVerifier(Ticker.SYSTEM)) {
       for (LiveFileMetaData live : db.getLiveFilesMetaData()) {

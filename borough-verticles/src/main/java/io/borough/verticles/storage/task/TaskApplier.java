@@ -16,6 +16,7 @@ import io.borough.verticles.storage.batch.RawWriteBatch;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.outbox.OutboxLayout;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,7 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -34,7 +34,7 @@ import org.rocksdb.RocksDBException;
 public final class TaskApplier {
   private static final int MAX_STARTED_BYTES = 128 << 10; // of the new tasks that an entry reports with their inputs
 
-  private final RocksDB db;
+  private final ReadableDb db;
   private final RawWriteBatch batch;
   private final long timersMs;
   private final Journal records;
@@ -55,7 +55,8 @@ public final class TaskApplier {
    * @param totals by queue, before the entry
    * @param timersMs the time by which timers run
    */
-  public TaskApplier(RocksDB db, RawWriteBatch batch, Journal records, Map<String, TaskTotals> totals, long timersMs) {
+  public TaskApplier(ReadableDb db, RawWriteBatch batch, Journal records, Map<String, TaskTotals> totals,
+      long timersMs) {
     this.db = db;
     this.batch = batch;
     this.records = records;
@@ -64,7 +65,7 @@ public final class TaskApplier {
   }
 
   /** Reads the totals of the queues that have tasks. */
-  public static Map<String, TaskTotals> readTotals(RocksDB db, Journal records) throws RocksDBException {
+  public static Map<String, TaskTotals> readTotals(ReadableDb db, Journal records) throws RocksDBException {
     Map<String, TaskTotals> read = new HashMap<>();
     byte[] first = KeySpace.TASK_TOTALS.prefix();
     for (byte[] key : records.keys(db, first, KeyLayout.afterAll(first))) {

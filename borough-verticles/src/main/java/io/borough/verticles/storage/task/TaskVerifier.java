@@ -10,20 +10,20 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.outbox.OutboxLayout;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Checks that the records of a stopped store's tasks can be read, and agree with one another. One thread. */
 public final class TaskVerifier {
-  private final RocksDB db;
+  private final ReadableDb db;
   private final Map<String, TaskTotals> totals = new HashMap<>();
   private long tasks;
   private long counted; // the sum of the partitions' counts
 
-  public TaskVerifier(RocksDB db) {
+  public TaskVerifier(ReadableDb db) {
     this.db = db;
   }
 

@@ -1,12 +1,12 @@
 package io.borough.verticles.storage.timer;
 
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** The timers as the changes of one log entry leave them, which the store has only after the entry. One thread. */
@@ -32,7 +32,7 @@ public final class ChangedTimers {
   }
 
   /** Returns the timer with this stored key, or null. */
-  public Found find(RocksDB db, byte[] key) throws RocksDBException {
+  public Found find(ReadableDb db, byte[] key) throws RocksDBException {
     Map.Entry<byte[], byte[]> range = cleared.floorEntry(key);
     if (changed.containsKey(key) || range != null && Arrays.compareUnsigned(key, range.getValue()) < 0) {
       return changed.get(key);

@@ -14,9 +14,9 @@ import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.query.PartitionQueries;
 import io.borough.verticles.storage.query.ReadableStore;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.List;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -33,7 +33,7 @@ final class ScheduleQuery {
         current -> current.use("list schedules", db -> read(db, request, arc, Deadline.after(ticker, PAGE_MS)))));
   }
 
-  private static SchedulesPage read(RocksDB db, SchedulesRequest request, Arc arc, Deadline pageEnd)
+  private static SchedulesPage read(ReadableDb db, SchedulesRequest request, Arc arc, Deadline pageEnd)
       throws RocksDBException {
     TimerPlace after = request.after();
     byte[] from = after == null ? KeySpace.TIMER.key(KeyLayout.from(request.point()))

@@ -23,11 +23,11 @@ import io.borough.verticles.storage.query.QueryTable;
 import io.borough.verticles.storage.query.QueryTable.Effort;
 import io.borough.verticles.storage.query.ReadableStore;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -74,7 +74,7 @@ public final class TimerQueries {
     return new DueTimers(due, next, added.ranges(), added.missedMs());
   }
 
-  private static List<DueTimer> read(RocksDB db, byte[] first, byte[] end, int limit) throws RocksDBException {
+  private static List<DueTimer> read(ReadableDb db, byte[] first, byte[] end, int limit) throws RocksDBException {
     List<DueTimer> due = new ArrayList<>();
     if (Arrays.compareUnsigned(first, end) < 0) {
       try (RangeIterator range = new RangeIterator(db, first, end, null)) {
@@ -109,7 +109,7 @@ public final class TimerQueries {
   }
 
   /** Adds nothing unless it has seen all timers of the partition. Returns the bytes that it has searched. */
-  private static long addOldest(RocksDB db, String partition, OldestTimersRequest request, List<DueTimer> found)
+  private static long addOldest(ReadableDb db, String partition, OldestTimersRequest request, List<DueTimer> found)
       throws RocksDBException {
     byte[] prefix = KeySpace.TIMER.key(KeyLayout.prefix(partition));
     TreeSet<DueTimer> oldest = new TreeSet<>();

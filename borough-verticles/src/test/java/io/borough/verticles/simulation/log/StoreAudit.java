@@ -9,12 +9,12 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadOnlyRocksDb;
 import io.borough.verticles.storage.stopped.StoreVerifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -41,7 +41,7 @@ public final class StoreAudit {
     new StoreVerifier(problems::add, file -> true).verify(checkpoint);
     assertThat(problems).as("the problems of %s", what).isEmpty();
     try (Options options = new Options().setMaxFileOpeningThreads(1);
-        RocksDB db = RocksDB.openReadOnly(options, checkpoint.toString())) {
+        ReadOnlyRocksDb db = ReadOnlyRocksDb.open(options, checkpoint)) {
       for (Expiring kind : Expiring.values()) {
         RangeIterator.forEach(db, kind.records().prefix(), each -> {
           long expiresMs = KeyLayout.expiresMs(each.value());

@@ -126,7 +126,7 @@ class WriteOverlayTest {
     return text(database.use("get", db -> db.get(bytes(key))));
   }
 
-  private static Map<String, String> contents(RocksDB db) throws RocksDBException {
+  private static Map<String, String> contents(ReadableDb db) throws RocksDBException {
     Map<String, String> all = new TreeMap<>();
     RangeIterator.forEach(db, new byte[] {1}, new byte[] {-1}, each -> all.put(text(each.key()), text(each.value())));
     return all;
@@ -140,7 +140,7 @@ class WriteOverlayTest {
 
   /** Returns what a crash could leave: the records that RocksDB itself has. */
   private static Map<String, String> written(GuardedRocksDb database) throws Exception {
-    return contents((RocksDB) field(database, "db"));
+    return contents(new ReadOnlyRocksDb((RocksDB) field(database, "db")));
   }
 
   private static List<byte[]> arraysOf(GuardedRocksDb database) throws ReflectiveOperationException {
@@ -184,7 +184,7 @@ class WriteOverlayTest {
     });
   }
 
-  private static void comparePoints(RocksDB db, ReadOptions options, Map<String, String> model, Random random)
+  private static void comparePoints(OverlaidRocksDb db, ReadOptions options, Map<String, String> model, Random random)
       throws RocksDBException {
     List<String> keys = List.of(key(random), key(random), key(random), INDEX);
     assertThat(db.multiGetAsList(options, keys.stream().map(WriteOverlayTest::bytes).toList()))
@@ -219,7 +219,7 @@ class WriteOverlayTest {
         case 5, 6, 7, 8, 9, 10 -> machine.work();
         default -> { }
       }
-      RocksDB overlaid = database.use("read", db -> db);
+      OverlaidRocksDb overlaid = database.use("read", db -> db);
       try (ReadOptions now = new ReadOptions(); ReadOptions pinned = new ReadOptions().setSnapshot(snapshot)) {
         comparePoints(overlaid, now, model, random);
         comparePoints(overlaid, pinned, history.get(pinnedAt), random);

@@ -27,6 +27,7 @@ import io.borough.verticles.storage.outbox.MessageFloors;
 import io.borough.verticles.storage.outbox.OutboxLayout;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.rocks.ReadOnlyRocksDb;
 import io.borough.verticles.storage.stopped.StoreSeed;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -40,7 +41,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** The ledgers, messages and marks of a bank, as the files of a backup have them. */
@@ -116,7 +116,7 @@ final class SavedBank {
 
   private void read(Path store) throws RocksDBException {
     try (Options options = new Options().setMaxFileOpeningThreads(1);
-        RocksDB db = RocksDB.openReadOnly(options, store.toString())) {
+        ReadOnlyRocksDb db = ReadOnlyRocksDb.open(options, store)) {
       byte[] storedFloors = db.get(OutboxLayout.FLOORS_KEY);
       if (storedFloors != null) {
         floors.put(GuardedRocksDb.arcOf(db.get(KeyLayout.ARC_KEY), store), MessageFloors.of(storedFloors));
