@@ -58,6 +58,6 @@ public class RocksStoreReadBenchmark extends MicroBenchmark {
 
   private List<ReadResult> read(List<List<byte[]>> choices) {
     next = (next + 1) % CHOICES;
-    return store.store().getMany(choices.get(next));
+    return store.store().reads().getMany(choices.get(next));
   }
 }

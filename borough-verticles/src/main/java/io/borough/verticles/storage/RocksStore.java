@@ -5,14 +5,11 @@ import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.command.outbox.MessageHold;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
-import io.borough.impl.message.StorageMessages.ReadResult;
-import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.message.feed.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.topology.Arc;
@@ -30,7 +27,6 @@ import io.borough.verticles.statemachine.outbox.OutboxTotals;
 import io.borough.verticles.statemachine.task.QueueChanges;
 import io.borough.verticles.statemachine.task.TaskTotals;
 import io.borough.verticles.storage.apply.EntryApplier;
-import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.apply.SessionTable;
 import io.borough.verticles.storage.apply.StoreMemory;
 import io.borough.verticles.storage.batch.ExpiryIndex;
@@ -43,15 +39,11 @@ import io.borough.verticles.storage.feed.FeedWindow;
 import io.borough.verticles.storage.feed.FeedWindows;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
-import io.borough.verticles.storage.format.ReplyRecord;
-import io.borough.verticles.storage.format.SharedReplies;
 import io.borough.verticles.storage.inventory.ExportCursor;
 import io.borough.verticles.storage.outbox.FloorApplier;
 import io.borough.verticles.storage.outbox.OutboxStore;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
-import io.borough.verticles.storage.rocks.MultiGet;
 import io.borough.verticles.storage.rocks.OverlaidRocksDb;
-import io.borough.verticles.storage.rocks.ReadBounds;
 import io.borough.verticles.storage.rocks.RocksFailures;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import io.borough.verticles.storage.rocks.StoreFolder;
@@ -75,7 +67,8 @@ import org.rocksdb.LiveFileMetaData;
 import org.slf4j.Logger;
 
 /**
- * Keeps one shard's data in RocksDB: applies the entries of the shard's log in order, and reads the result.
+ * Keeps one shard's data in RocksDB: applies the entries of the shard's log in order. {@link StoreReads} reads the
+ * result.
  *
  * <p>Threads: changes exclude each other; reads come from any thread and run beside them. A read during an {@link
  * #install} is answered from the old or the new state, never from both.
@@ -84,7 +77,7 @@ public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQu
   private static final Logger LOG = EscapingLogger.of(RocksStore.class);
 
   private final ShardId shard;
-  private final MultiGet gets = new MultiGet();
+  private final StoreReads reads;
   private final StoreFolder folder;
   private final RocksSettings settings;
   private final SessionTable.Bounds sessionBounds;
@@ -109,6 +102,7 @@ public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQu
   private RocksStore(ShardId shard, StoreFolder folder, RocksSettings settings, SessionTable.Bounds sessionBounds,
       ScanRegistry scans, WriteBuffers buffers, FeedWindows windows, Runnable onClose, GuardedRocksDb database) {
     this.shard = shard;
+    this.reads = new StoreReads(shard, this);
     this.folder = folder;
     this.settings = settings;
     this.sessionBounds = sessionBounds;
@@ -374,6 +368,10 @@ public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQu
     return memory().erasures().open();
   }
 
+  long erasedAt(String partition) {
+    return memory().erasures().erasedAt(partition);
+  }
+
   Arc searchArc() {
     return memory().erasures().searchArc();
   }
@@ -627,82 +625,9 @@ public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQu
     }
   }
 
-  /**
-   * Reads keys as they all were at one moment.
-   *
-   * @param keys as they are stored
-   * @return the results in the order of the keys
-   */
-  public List<ReadResult> getMany(List<byte[]> keys) {
-    return getMany(keys, ReadBounds.NONE);
-  }
-
-  /**
-   * Reads keys as they all were at one moment, if their values together are small enough.
-   *
-   * @param keys as they are stored
-   * @param readBounds of all values together; not checked for a single key, so that one value can always be read
-   * @return the results in the order of the keys
-   * @throws io.borough.error.RejectedException {@code BATCH_TOO_LARGE} when the values have more bytes
-   */
-  List<ReadResult> getMany(List<byte[]> keys, ReadBounds readBounds) {
-    return keys.isEmpty() ? List.of()
-        : onCurrent(current -> current.use("read shard " + shard, rocks -> gets.read(rocks, keys, readBounds)));
-  }
-
-  /**
-   * Returns the stored reply to a request, from its session or from a record of its own; a null value for none, and
-   * an empty one when the partition has been erased since.
-   *
-   * @param prefix of the request's partition
-   * @throws io.borough.error.UnknownOutcomeException {@code TIMEOUT} when the caller has released the reply
-   */
-  ReadResult storedReply(byte[] prefix, Buffer requestId) {
-    long erasedAt = memory().erasures().erasedAt(KeyLayout.partition(prefix));
-    ReadResult found = readReply(prefix, requestId);
-    return found.value() != null && found.revision() < erasedAt ? new ReadResult(Buffer.buffer(), found.revision())
-        : found;
-  }
-
-  private ReadResult readReply(byte[] prefix, Buffer requestId) {
-    GeneratedId generated = GeneratedId.of(requestId);
-    long index = generated == null ? ReplyTable.NONE : memory().replies().find(generated);
-    if (index == ReplyTable.NONE) {
-      return getMany(List.of(KeyLayout.reply(prefix, requestId))).get(0);
-    }
-    ReadResult found = index == ReplyTable.RELEASED ? null : sessionReply(generated, index);
-    if (found == null) {
-      throw ErrorCode.TIMEOUT.failure("this copy of the request came after its caller had stopped waiting");
-    }
-    return found;
-  }
-
-  /** Reads a reply from the record of a log entry. Returns null when that record has just been removed. */
-  private ReadResult sessionReply(GeneratedId request, long index) {
-    return onCurrent(current -> current.use("read a reply of shard " + shard, db -> {
-      byte[] record = db.get(KeyLayout.replySession(request.session(), index));
-      if (record != null) {
-        return ReplyRecord.read(record).find(request.sequence());
-      }
-      byte[] shared = db.get(SharedReplies.key(index));
-      return shared == null ? null : SharedReplies.read(shared).find(request);
-    }));
-  }
-
-  /** Reads the keys of different callers, each at a moment of its own. */
-  List<ReadResult> getEach(List<byte[]> keys) {
-    return keys.isEmpty() ? List.of()
-        : onCurrent(current -> current.use("read shard " + shard, rocks -> gets.readEach(rocks, keys)));
-  }
-
-  /** Returns how many keys {@link #getEach} may get now. */
-  int valuesAtOnce(ReadBounds readBounds) {
-    return gets.valuesAtOnce(readBounds);
-  }
-
-  /** Opens a scan over the current state. */
-  ScanCursor scan(ScanOpen request, int pageBytes, BusId owner) {
-    return onCurrent(current -> new ScanCursor(current, request, pageBytes, owner, e -> failed(current, e)));
+  /** Returns the reads of this store, which stay valid across an {@link #install}. */
+  public StoreReads reads() {
+    return reads;
   }
 
   /** Opens an export of the current state. */
@@ -714,19 +639,6 @@ public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQu
   @Override
   public FeedSnapshotCursor feedSnapshot(FeedSnapshotOpen request, int pageBytes, BusId owner) {
     return onCurrent(current -> new FeedSnapshotCursor(current, request, pageBytes, owner, e -> failed(current, e)));
-  }
-
-  /** Returns roughly the bytes of a range, in memory and in files. */
-  long approximateBytes(String partition, Buffer from, Buffer to) {
-    byte[] prefix = KeyLayout.prefix(partition);
-    byte[] first = KeyLayout.key(prefix, from);
-    byte[] end = KeyLayout.end(prefix, to);
-    return onCurrent(current -> current.approximateBytes("measure shard " + shard, first, end));
-  }
-
-  /** Returns a property of RocksDB, or null when RocksDB has none of that name. */
-  String property(String name) {
-    return onCurrent(current -> current.property("read a property of shard " + shard, name));
   }
 
   /** Compacts a range. May take hours, and ends early when the store closes. */
@@ -765,7 +677,7 @@ public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQu
   }
 
   /** Returns the exception for the caller of a read that failed in the storage. */
-  private BoroughException failed(GuardedRocksDb current, StorageException e) {
+  BoroughException failed(GuardedRocksDb current, StorageException e) {
     if (current != database || !RocksFailures.isOfDisk(e) || !stopsReplica.test(e)) {
       return e;
     }

@@ -65,7 +65,7 @@ final class ScanRegistry {
    * @throws io.borough.error.UnavailableException {@code OVERLOADED} when too many are open
    */
   ScanPage open(RocksStore store, ScanOpen request, BusId owner) {
-    ScanPage first = open(() -> store.scan(request, pageBytes, owner));
+    ScanPage first = open(() -> store.reads().scan(request, pageBytes, owner));
     if (request.standbyEntries() > 0) {
       putOnStandby(first.scanId()).ifPresent(SnapshotCursor::close);
     }

@@ -64,7 +64,7 @@ final class StoreQueries {
     RocksStore store = stores.find(shard);
     int from = 0;
     while (from < reads.size()) {
-      int end = Math.min(reads.size(), from + (store == null ? 1 : store.valuesAtOnce(bounds)));
+      int end = Math.min(reads.size(), from + (store == null ? 1 : store.reads().valuesAtOnce(bounds)));
       readTogether(shard, reads.subList(from, end), prefixes);
       from = end;
     }
@@ -80,7 +80,7 @@ final class StoreQueries {
         if (read.keys().size() > 1) {
           List<byte[]> wanted = read.keys().stream().map(key -> KeyLayout.key(prefix, key)).toList();
           RocksStore store = store(shard);
-          List<ReadResult> found = store.getMany(wanted, bounds);
+          List<ReadResult> found = store.reads().getMany(wanted, bounds);
           store.ensureHeld(wanted.get(0));
           inbound.reply(new ReadReply(found));
         } else {
@@ -93,7 +93,7 @@ final class StoreQueries {
     }
     try {
       RocksStore store = store(shard);
-      answer(store, asked, keys, store.getEach(keys));
+      answer(store, asked, keys, store.reads().getEach(keys));
     } catch (RuntimeException e) {
       asked.forEach(inbound -> fail(inbound, e));
     }
@@ -135,7 +135,7 @@ final class StoreQueries {
     answer(inbound, request -> {
       RocksStore store = store(request.shard());
       byte[] prefix = KeyLayout.prefix(request.partition());
-      ReadResult found = store.storedReply(prefix, request.requestId());
+      ReadResult found = store.reads().storedReply(prefix, request.requestId());
       store.ensureHeld(prefix);
       return new ReadReply(List.of(found));
     });
@@ -221,14 +221,14 @@ final class StoreQueries {
   void size(Inbound<SizeRequest> inbound) {
     answer(inbound, size -> {
       RocksStore store = store(size.shard());
-      long bytes = store.approximateBytes(size.partition(), size.from(), size.to());
+      long bytes = store.reads().approximateBytes(size.partition(), size.from(), size.to());
       store.ensureHeld(KeyLayout.prefix(size.partition()));
       return new SizeReply(bytes);
     });
   }
 
   void property(Inbound<PropertyRequest> inbound) {
-    answer(inbound, property -> new PropertyReply(store(property.shard()).property(property.property())));
+    answer(inbound, property -> new PropertyReply(store(property.shard()).reads().property(property.property())));
   }
 
   void compact(Inbound<CompactRequest> inbound) {

@@ -11,8 +11,9 @@
  * counter are one batch, so after a crash the store is in the state after some entry, and Raft replays the later
  * entries.
  *
- * <p>Start with {@code RocksStore} for writing, {@code format.KeyLayout} for the format on the disk and
- * {@code StoreQueries} for reading. {@code timer}, {@code outbox}, {@code task}, {@code feed}, {@code erasure} and
- * {@code inventory} belong to features, whose queries {@code RocksStores} lists. {@code stopped} works outside a node.
+ * <p>Start with {@code RocksStore} for writing, {@code format.KeyLayout} for the format on the disk, and
+ * {@code StoreQueries} and {@code StoreReads} for reading. {@code timer}, {@code outbox}, {@code task}, {@code feed},
+ * {@code erasure} and {@code inventory} belong to features, whose queries {@code RocksStores} lists. {@code stopped}
+ * works outside a node.
  */
 package io.borough.verticles.storage;

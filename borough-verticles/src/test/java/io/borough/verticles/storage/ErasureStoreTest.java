@@ -72,7 +72,7 @@ class ErasureStoreTest extends OpenStore {
   }
 
   private Buffer replyTo(String partition, Buffer id) {
-    return store.storedReply(KeyLayout.prefix(partition), id).value();
+    return store.reads().storedReply(KeyLayout.prefix(partition), id).value();
   }
 
   private void step(ErasureStep step) {

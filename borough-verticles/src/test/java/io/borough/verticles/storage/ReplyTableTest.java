@@ -70,11 +70,12 @@ class ReplyTableTest extends OpenStore {
   }
 
   private ReadResult found(UUID session, long sequence) {
-    return store.storedReply(KeyLayout.prefix("p"), id(session, sequence));
+    return store.reads().storedReply(KeyLayout.prefix("p"), id(session, sequence));
   }
 
   private boolean hasOwnRecord(UUID session, long sequence) {
-    return store.getMany(List.of(KeyLayout.reply(KeyLayout.prefix("p"), id(session, sequence)))).get(0).value() != null;
+    return store.reads().getMany(List.of(KeyLayout.reply(KeyLayout.prefix("p"), id(session, sequence))))
+        .get(0).value() != null;
   }
 
   private void assertReleased(UUID session, long sequence) {

@@ -91,7 +91,8 @@ class RocksStoreModelTest {
       for (int i = random.nextInt(8); i > 0; i--) {
         keys.add(StoreModel.key(random));
       }
-      assertThat(store.getMany(keys.stream().map(key -> KeyLayout.key(prefix, key)).toList())).as("seed %d", seed)
+      assertThat(store.reads().getMany(keys.stream().map(key -> KeyLayout.key(prefix, key)).toList()))
+          .as("seed %d", seed)
           .isEqualTo(keys.stream().map(key -> expected.getOrDefault(key, new ReadResult(null, 0))).toList());
       Buffer from = StoreModel.key(random);
       Buffer to = random.nextBoolean() ? null : StoreModel.key(random);

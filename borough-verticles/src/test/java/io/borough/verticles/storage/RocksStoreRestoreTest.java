@@ -280,7 +280,7 @@ class RocksStoreRestoreTest {
     store.onReadFailure(failure -> true);
 
     assertThat(get(store, "p", "k0").value().length()).isEqualTo(5_000);
-    assertCode(ErrorCode.NOT_LEADER, () -> store.getMany(keys));
+    assertCode(ErrorCode.NOT_LEADER, () -> store.reads().getMany(keys));
     assertCode(ErrorCode.NOT_LEADER, () -> get(store, "p", "k0"));
     assertCode(ErrorCode.STORAGE_FAILED, () -> store.apply(1, 100, entry(put("p", "c", "1"))));
   }
@@ -302,7 +302,7 @@ class RocksStoreRestoreTest {
     List<byte[]> keys = damagedInTheMiddle();
     store.onReadFailure(failure -> false);
 
-    assertCode(ErrorCode.CORRUPT_DATA, () -> store.getMany(keys));
+    assertCode(ErrorCode.CORRUPT_DATA, () -> store.reads().getMany(keys));
     assertThat(get(store, "p", "k0").value().length()).isEqualTo(5_000);
     store.apply(1, 100, entry(put("p", "c", "1")));
     assertThat(text(store, "p", "c")).isEqualTo("1");

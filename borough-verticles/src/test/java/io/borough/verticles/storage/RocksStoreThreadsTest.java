@@ -89,7 +89,7 @@ class RocksStoreThreadsTest {
     AtomicInteger reads = new AtomicInteger();
     Queue<String> torn = new ConcurrentLinkedQueue<>();
     untilEnded(() -> {
-      List<ReadResult> found = store.getMany(List.of(KeyLayout.key(prefix, bytes("a")),
+      List<ReadResult> found = store.reads().getMany(List.of(KeyLayout.key(prefix, bytes("a")),
           KeyLayout.key(prefix, bytes("z"))));
       if (!found.get(0).equals(found.get(1))) {
         torn.add(found.toString());
@@ -130,7 +130,7 @@ class RocksStoreThreadsTest {
     AtomicInteger pages = new AtomicInteger();
     for (int i = 0; i < 2; i++) {
       untilEnded(() -> StoreFixture.get(store(), "p", "k7"));
-      untilEnded(() -> store().getMany(List.of(KeyLayout.prefix("p"), KeyLayout.prefix("q"))));
+      untilEnded(() -> store().reads().getMany(List.of(KeyLayout.prefix("p"), KeyLayout.prefix("q"))));
       untilEnded(() -> {
         List<ScanEntry> entries = StoreFixture.read(stores.scans(), store(),
             StoreFixture.scan(ShardId.of(2), "p", bytes(""), null, false, -1, 10, false));
@@ -138,8 +138,8 @@ class RocksStoreThreadsTest {
         return pages.incrementAndGet();
       });
     }
-    untilEnded(() -> store().approximateBytes("p", bytes(""), null));
-    untilEnded(() -> store().property("rocksdb.stats"));
+    untilEnded(() -> store().reads().approximateBytes("p", bytes(""), null));
+    untilEnded(() -> store().reads().property("rocksdb.stats"));
     untilEnded(() -> {
       store().compact("p", bytes(""), null);
       return null;

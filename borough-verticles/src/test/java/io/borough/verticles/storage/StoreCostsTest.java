@@ -82,7 +82,7 @@ class StoreCostsTest {
   private void awaitCompactions() {
     await().atMost(Duration.ofMinutes(5)).pollInterval(Duration.ofMillis(5)).until(() ->
         List.of("num-running-flushes", "compaction-pending", "num-running-compactions").stream()
-            .allMatch(name -> store.property("rocksdb." + name).equals("0")));
+            .allMatch(name -> store.reads().property("rocksdb." + name).equals("0")));
   }
 
   /** Returns the bytes that flushes and compactions have written, once they have ended. */

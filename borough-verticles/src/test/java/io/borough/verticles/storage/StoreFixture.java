@@ -74,7 +74,7 @@ final class StoreFixture {
   }
 
   static ReadResult get(RocksStore store, String partition, String key) {
-    return store.getMany(List.of(KeyLayout.key(KeyLayout.prefix(partition), bytes(key)))).get(0);
+    return store.reads().getMany(List.of(KeyLayout.key(KeyLayout.prefix(partition), bytes(key)))).get(0);
   }
 
   static String text(RocksStore store, String partition, String key) {

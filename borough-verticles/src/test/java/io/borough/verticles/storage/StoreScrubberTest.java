@@ -93,8 +93,8 @@ class StoreScrubberTest {
     }
     assertThat(failures).containsExactly("1: CORRUPT_DATA");
     assertThat(valueOf(stores, "borough.storage.damaged.total")).isOne();
-    assertCode(ErrorCode.NOT_LEADER, () -> one.property("rocksdb.stats"));
-    assertThat(stores.find(ShardId.of(2)).property("rocksdb.stats")).isNotNull();
+    assertCode(ErrorCode.NOT_LEADER, () -> one.reads().property("rocksdb.stats"));
+    assertThat(stores.find(ShardId.of(2)).reads().property("rocksdb.stats")).isNotNull();
     assertThat(pass(scrubber)).isEqualTo(1);
   }
 

@@ -239,7 +239,7 @@ public final class StoreWalk {
       } else if (text.request() == null && !isErased && !records.contains(text.value())) {
         throw new AssertionError(text + " is lost at entry " + index);
       } else if (text.request() != null && nowMs < text.expiresMs() && isOpen(text)) {
-        assertThat(store.storedReply(KeyLayout.prefix(text.partition()), text.request()).value()).as("%s", text)
+        assertThat(store.reads().storedReply(KeyLayout.prefix(text.partition()), text.request()).value()).as("%s", text)
             .isEqualTo(bytes(isErased ? "" : text.value()));
       }
     }

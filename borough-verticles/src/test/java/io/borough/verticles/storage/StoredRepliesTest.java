@@ -32,7 +32,7 @@ class StoredRepliesTest extends OpenStore {
   }
 
   private String reply(String id) {
-    var found = store.getMany(List.of(KeyLayout.reply(KeyLayout.prefix("p"), bytes(id)))).get(0);
+    var found = store.reads().getMany(List.of(KeyLayout.reply(KeyLayout.prefix("p"), bytes(id)))).get(0);
     return found.value() == null ? null : found.value().toString();
   }
 

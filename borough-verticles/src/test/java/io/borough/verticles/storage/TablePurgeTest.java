@@ -252,7 +252,7 @@ class TablePurgeTest extends OpenStore {
   /** Returns the bytes of all flushes and compactions so far, once RocksDB has no more to do. */
   private double written() {
     await().atMost(PATIENCE).until(() -> List.of("compaction-pending", "num-running-compactions", "num-running-flushes")
-        .stream().allMatch(name -> store.property("rocksdb." + name).equals("0")));
+        .stream().allMatch(name -> store.reads().property("rocksdb." + name).equals("0")));
     return (1 << 30) * Double.parseDouble(database()
         .use("measure", db -> NativeDb.of(db).getMapProperty("rocksdb.cfstats")).get("compaction.Sum.WriteGB"));
   }

@@ -180,7 +180,7 @@ class TimerStoreTest extends OpenStore {
     apply(1_000, Command.of("p", new Mutation.Drop()));
     assertThat(names("", 10)).containsExactly("q");
     assertThat(listed("p", "", 10)).isEmpty();
-    assertThat(store.getMany(List.of(KeyLayout.reply(KeyLayout.prefix("p"), bytes("r")))).get(0).value())
+    assertThat(store.reads().getMany(List.of(KeyLayout.reply(KeyLayout.prefix("p"), bytes("r")))).get(0).value())
         .isEqualTo(bytes("x"));
     apply(1_000, remove("p", "t", 2_000)); // as the timer's turn does, which finds no timer
     apply(LogEntry.expire(FeatureLevel.NEWEST, 2_000, 100));

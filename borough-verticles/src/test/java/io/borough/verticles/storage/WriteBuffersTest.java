@@ -47,7 +47,7 @@ class WriteBuffersTest {
 
   /** Counts switches of the write buffer, which every flush begins with. */
   private static long version(RocksStore store) {
-    return Long.parseLong(store.property("rocksdb.current-super-version-number"));
+    return Long.parseLong(store.reads().property("rocksdb.current-super-version-number"));
   }
 
   @Test

@@ -267,7 +267,7 @@ public final class StoreSeed implements AutoCloseable {
 
   /** Returns a value, or null when there is none. */
   public Buffer get(String partition, Buffer key) {
-    return store.getMany(List.of(KeyLayout.key(KeyLayout.prefix(partition), key))).get(0).value();
+    return store.reads().getMany(List.of(KeyLayout.key(KeyLayout.prefix(partition), key))).get(0).value();
   }
 
   public long term() {
