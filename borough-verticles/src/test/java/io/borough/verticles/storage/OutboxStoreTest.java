@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.Ticker;
 import io.borough.impl.client.outbox.StoredMessage;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
@@ -190,8 +189,8 @@ class OutboxStoreTest extends OpenStore {
   }
 
   private List<ListedOutbox> needingAttention(long nowMs) {
-    return OutboxSummaries.list(store, new OutboxesRequest(SHARD, 0, null, "", false, nowMs, 9, null), Ticker.SYSTEM)
-        .outboxes();
+    OutboxesRequest request = new OutboxesRequest(SHARD, 0, null, "", false, nowMs, 9, null);
+    return OutboxSummaries.list(store, request, new ManualTicker()).outboxes();
   }
 
   /** A receiver's mark may be that of a message which only the lost copies had. */
