@@ -378,9 +378,6 @@ public interface Turn extends ReadTurn {
    */
   Turn deriveNextId(String text);
 
-  /** {@return the cluster's feature level as this node knows it, for a library that changes what it stores} */
-  int featureLevel();
-
   /**
    * {@return the feature level at which the cluster was founded, or 0 if that was below 13} No upgrade or restore
    * changes it, so a library can choose by it a rule that must be the same when work is repeated after a restore.

@@ -31,7 +31,6 @@ import io.borough.error.RejectedException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.view.ViewHost;
 import io.borough.impl.view.Views;
 import io.borough.info.ViewInfo;
@@ -107,7 +106,6 @@ class ViewsTest {
 
   private final List<Borough> clients = new ArrayList<>();
   private final Deque<Runnable> closers = new ArrayDeque<>();
-  private final AtomicInteger keepersLevel = new AtomicInteger(FeatureLevel.NEWEST);
 
   enum Status { OPEN, PAID }
 
@@ -175,8 +173,7 @@ class ViewsTest {
   private Views keeper(Function<String, Partition> partitions, BiFunction<String, ChangeOptions, ChangeStream> changes,
       Ticker ticker) {
     Vertx vertx = Vertx.vertx();
-    Views views = new Views(new ViewHost(partitions, changes, small(new BoroughOptions()), ticker, NodeClock.SYSTEM,
-        keepersLevel::get));
+    Views views = new Views(new ViewHost(partitions, changes, small(new BoroughOptions()), ticker, NodeClock.SYSTEM));
     views.open(vertx);
     closers.push(() -> await(vertx.close()));
     closers.push(views::close);
@@ -373,8 +370,7 @@ class ViewsTest {
   }
 
   @Test
-  void aSkippingViewIsStuckBelowItsFeatureLevelAndAtAnError() {
-    keepersLevel.set(FeatureLevel.MESSAGES);
+  void aSkippingViewIsStuckAtAnError() {
     put("level/1", "k", "exception");
     ViewFunction failing = (partition, entry) -> {
       if (entry.value().toString().equals("error")) {
@@ -384,9 +380,6 @@ class ViewsTest {
     };
     View view = keeper(node::partition, node::changes, Ticker.SYSTEM)
         .declare("level", 1, "level/*", failing.skippingUnreadable(), () -> "keeper");
-    eventually(() -> assertThat(await(view.info()).failure()).asString().contains("needs feature level 11"));
-
-    keepersLevel.set(FeatureLevel.NEWEST);
     assertThat(currentlySkipped(view)).isEqualTo(1);
 
     put("level/2", "k", "error");
@@ -450,22 +443,15 @@ class ViewsTest {
   }
 
   @Test
-  void totalsComeAndGoWithVersionsAndWaitForTheirFeatureLevel() {
+  void totalsComeAndGoWithVersions() {
     put("roll/1", "k", "still 1");
     View view = node.view("roll", 1, "roll/*", sales());
     assertThat(Futures.failureCode(view.totals(List.of()))).isEqualTo(ErrorCode.NO_TOTALS);
     assertThatThrownBy(() -> node.view("roll", 1, "roll/*", sales().withTotals(Sale.class)))
         .hasMessageContaining("needs a higher version");
 
-    ByteArrayOutputStream log = captureLog();
-    keepersLevel.set(FeatureLevel.LEVEL_11);
     View rolled = keeper(node::partition, node::changes, Ticker.SYSTEM)
         .declare("roll", 2, "roll/*", sales().withTotals(Sale.class).skippingUnreadable(), () -> "keeper");
-    eventually(() -> assertThat(log.toString(StandardCharsets.UTF_8)).contains("with totals needs feature level 12"));
-    assertThat(Futures.failureCode(rolled.totals(List.of()))).isEqualTo(ErrorCode.UNSUPPORTED);
-    assertThat(await(view.info()).version()).isOne();
-
-    keepersLevel.set(FeatureLevel.NEWEST);
     assertThat(await(rolled.totals(List.of("still"))).count()).isOne();
     assertThat(await(view.totals(List.of("still"))).count()).isOne();
     await(node.view("roll", 3, "roll/*", Tallies.of(BY_VALUE)).awaitCurrent(LIMIT));

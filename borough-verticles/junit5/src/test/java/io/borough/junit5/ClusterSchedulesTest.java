@@ -12,13 +12,9 @@ import io.borough.Task;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
-import io.borough.impl.async.Ticker;
-import io.borough.impl.topology.Feature;
 import io.borough.info.ScheduleInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
-import io.borough.verticles.handler.DeploymentRegistry;
-import io.borough.verticles.handler.timer.ScheduleRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -28,7 +24,6 @@ import java.time.LocalTime;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -255,25 +250,6 @@ class ClusterSchedulesTest {
         || borough.partition(PARTITION).tasks(null, 1).await().get(0).failures() > 0 ? List.of() : List.of("none"));
     assertThat(caught).containsExactly("request");
     borough.partition(PARTITION).drop().await();
-  }
-
-  @Test
-  void theTimesAreStoredWhenTheFeatureLevelHasRisen(Borough borough, BoroughCluster cluster) {
-    AtomicInteger level = new AtomicInteger(Feature.SCHEDULES.level() - 1);
-    AtomicInteger attempts = new AtomicInteger();
-    ScheduleRegistry schedules = new ScheduleRegistry(new DeploymentRegistry(Ticker.SYSTEM));
-    schedules.add("job", dailyFrom(inHours(cluster, 12)), new TaskOptions(), this::note);
-    schedules.open(new ScheduleRegistry.Host(cluster.node(0).controlled().borough().cluster(), () -> {
-      attempts.incrementAndGet();
-      return level.get();
-    }, cluster.node(0).vertx()::getOrCreateContext));
-    cluster.waiter().until("a second attempt", () -> attempts.get() > 1 ? List.of() : List.of("none"));
-    assertThat(borough.admin().schedules("", null, 10).await()).isEmpty();
-
-    level.incrementAndGet();
-
-    cluster.waiter().until("the times", schedules::undeclared);
-    assertThat(job(borough).name()).isEqualTo("job");
   }
 
   @Test

@@ -86,8 +86,8 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
         new ReadConfirmer(replicas, context),
         deadlines, new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(),
         host.clock(), pattern, host.cluster().interceptors(), rules, serves,
-        new SessionReplies(() -> host.router().get().routes().featureLevel(), host.ticker()),
-        new VersionCheck(options.getVersion(), () -> host.router().get().routes().featureLevel(), metrics.versions()),
+        new SessionReplies(host.ticker()),
+        new VersionCheck(options.getVersion(), metrics.versions()),
         new RunnerMeters(metrics.methods(), pattern),
         new ActorLoads(metrics.activeMemory(), context, deadlines, host.ticker()),
         RunnerSchedulers.of(context, host.ticker(), limit.perInstance()));

@@ -71,7 +71,7 @@ final class BackupCoordinator {
     RingBackups backups = ring.backups();
     boolean runs = uploads != null && uploads.id().number() == backups.begun() && backups.isWanted();
     return new BackupState(backups, runs ? uploads.doneBytes() : 0, runs ? uploads.totalBytes() : 0,
-        host.logEveryMs(ring) == 0 ? null : ring.moments());
+        host.logEveryMs() == 0 ? null : ring.moments());
   }
 
   /** Succeeds when the cleanup after the last attempt has ended, and the ring has its outcome. */
@@ -87,7 +87,7 @@ final class BackupCoordinator {
   /** Begins the next step, unless one is running or has just failed. */
   void poll(Ring ring, Set<Activity> present) {
     BackupStep step =
-        BackupStep.of(ring, present, setup.options().getEveryMs(), host.logEveryMs(ring), setup.clock().wallMs());
+        BackupStep.of(ring, present, setup.options().getEveryMs(), host.logEveryMs(), setup.clock().wallMs());
     if (step == BackupStep.WANT) {
       chore.run(this::want);
     } else if (step == BackupStep.ATTEMPT) {

@@ -3,7 +3,6 @@ package io.borough.verticles.backup;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
@@ -32,9 +31,9 @@ record BackupHost(Vertx vertx, Messenger messenger, RequestRouter router, LiveNo
     return leader != null && leader.nodeId().equals(setup.nodeId()) && ring() != null;
   }
 
-  /** Returns the time between log backups; 0 without the option or below their feature level. */
-  long logEveryMs(Ring ring) {
-    return Feature.MOMENTS.isAvailable(ring.featureLevel()) ? setup.options().getLogEveryMs() : 0;
+  /** Returns the time between log backups; 0 without the option. */
+  long logEveryMs() {
+    return setup.options().getLogEveryMs();
   }
 
   /** Calls the target on the worker of backups, after the calls before it. */

@@ -2,7 +2,6 @@ package io.borough.verticles.backup;
 
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.topology.Activity;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
@@ -48,7 +47,7 @@ final class Leadership {
   /** Takes the steps that are due. A backup goes first, since its cut serves a log backup too. */
   void poll() {
     Ring ring = host.ring();
-    if (lasts() && Feature.BACKUPS.isAvailable(ring.featureLevel())) {
+    if (lasts()) {
       backups.poll(ring, activities(ring));
       logBackups.poll(ring, activities(ring));
     }

@@ -93,7 +93,7 @@ final class MomentCoordinator {
         ? "the backup of the log has not ended in time, and goes on" : "the log still waits for a full backup"));
     long nowMs = host.setup().clock().wallMs();
     boolean isRequested = !waiting.isEmpty() || !served.isEmpty();
-    LogBackupStep step = LogBackupStep.of(ring, present, isRequested, rows, host.logEveryMs(ring), nowMs);
+    LogBackupStep step = LogBackupStep.of(ring, present, isRequested, rows, host.logEveryMs(), nowMs);
     if (step == LogBackupStep.REFUSE) {
       chore.run(() -> refuseWithoutBase(ring.backups()));
     } else if (step == LogBackupStep.ATTEMPT) {
@@ -158,7 +158,7 @@ final class MomentCoordinator {
    */
   Future<Ring> ofBackup(ClusterCut cut, long timeMs, Future<?> files) {
     Ring ring = cut.ring();
-    if (host.logEveryMs(ring) == 0) {
+    if (host.logEveryMs() == 0) {
       return Future.succeededFuture();
     }
     assert !isRunning() || broken("the log backup of a backup begins during another log backup");

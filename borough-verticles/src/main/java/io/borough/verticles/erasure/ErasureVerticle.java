@@ -12,7 +12,6 @@ import io.borough.impl.message.erasure.ErasureMessages.ErasureResult;
 import io.borough.impl.message.erasure.ErasureMessages.ErasuresRequest;
 import io.borough.impl.message.erasure.ErasureMessages.StoredErasures;
 import io.borough.impl.message.erasure.ErasureMessages.StoredErasuresRequest;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
@@ -59,9 +58,7 @@ public final class ErasureVerticle extends VerticleBase implements MetricSource 
         .filter(term -> !host.open().apply(term.shard()).isEmpty() || host.searchArcOf(term.shard()).mayShrink())
         .toList();
     retain(busy);
-    if (Feature.ERASURES.isAvailable(host.routes().featureLevel())) { // a restore may erase before the level rises
-      busy.forEach(term -> erasuresOf(term).poll());
-    }
+    busy.forEach(term -> erasuresOf(term).poll());
   }
 
   private void retain(List<LeaderHint> terms) {

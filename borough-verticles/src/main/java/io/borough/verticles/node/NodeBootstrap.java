@@ -215,8 +215,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private Future<Void> declareSchedules(Data data) {
     ScheduleRegistry schedules = application.schedules();
     resources.add(schedules::close);
-    schedules.open(new ScheduleRegistry.Host(client.cluster(), client.routes()::featureLevel,
-        () -> functionContext(data.network().vertx())));
+    schedules.open(new ScheduleRegistry.Host(client.cluster(), () -> functionContext(data.network().vertx())));
     return Future.succeededFuture();
   }
 

@@ -10,7 +10,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.message.feed.FeedMessages.FeedScope;
-import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;
@@ -18,7 +18,6 @@ import io.borough.options.SchemaCheck;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +46,6 @@ final class Admission {
   private final Context context;
   private final SchemaStore store;
   private final boolean upgraded; // the folder's last run was by a build that noted no schemas
-  private final Promise<Void> levelReached = Promise.promise();
   private volatile boolean closed;
 
   private Admission(SchemaHost host, BoroughOptions options, Future<Void> joined, Context context,
@@ -59,9 +57,7 @@ final class Admission {
     this.accepted = accepted;
     this.store = new SchemaStore(host.cluster().partition(FeedScope.SCHEMA_PARTITION, CALL_MS));
     this.upgraded = accepted.list().digests().isEmpty() && host.savedRing() != null
-        && !Feature.SCHEMAS.isAvailable(host.savedLevel());
-    host.routes().onRing(ring -> noteLevel());
-    noteLevel();
+        && host.savedLevel() < FeatureLevel.LEVEL_11;
     host.resources().add(() -> {
       closed = true;
       ExecutorService thread = host.ticker().environment().newPool("close", 1, 1); // the Vert.x may be closed
@@ -81,16 +77,6 @@ final class Admission {
         .map(accepted -> new Admission(host, options, joined, context, accepted));
   }
 
-  private void noteLevel() {
-    if (hasLevel()) {
-      levelReached.tryComplete();
-    }
-  }
-
-  private boolean hasLevel() {
-    return Feature.SCHEMAS.isAvailable(host.routes().featureLevel());
-  }
-
   /** Returns whether {@link #admit} waits until the node has joined. */
   boolean asksCluster(OfferedCode candidate) {
     return options.getSchemaCheck().refuses() && (!upgraded || joined.isComplete())
@@ -105,12 +91,11 @@ final class Admission {
   Future<Void> admit(OfferedCode candidate, boolean isStart) {
     DigestList served = accepted.list();
     Future<Boolean> remembered = !asksCluster(candidate) ? Future.succeededFuture(false)
-        : CallerContext.later(context, joined).compose(up -> !hasLevel() ? Future.succeededFuture(false)
-            : ask(candidate, isStart, served, Deadline.after(host.ticker(), options.getStartTimeoutMs()), 0));
+        : CallerContext.later(context, joined).compose(_ ->
+            ask(candidate, isStart, served, Deadline.after(host.ticker(), options.getStartTimeoutMs()), 0));
     return remembered.compose(done -> {
       if (!done) {
-        CallerContext.later(context, Future.all(joined, levelReached.future()))
-            .onSuccess(now -> rememberLater(candidate, served, 0));
+        CallerContext.later(context, joined).onSuccess(now -> rememberLater(candidate, served, 0));
       }
       return context.executeBlocking(Executors.callable(() -> accepted.add(candidate)), false).mapEmpty();
     });

@@ -6,7 +6,6 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.OldForms;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.Consistency;
 import io.borough.verticles.handler.Deployment.Actors;
@@ -47,8 +46,8 @@ final class RememberedSchemas {
     this.store = new SchemaStore(host.cluster().partition(FeedScope.SCHEMA_PARTITION, CALL_MS));
   }
 
-  boolean hasLevel() {
-    return host.routes().ring() != null && Feature.SCHEMAS.isAvailable(host.routes().featureLevel());
+  boolean hasRing() {
+    return host.routes().ring() != null;
   }
 
   /** Reads the history each time, since new code may just have been accepted. */
@@ -75,7 +74,7 @@ final class RememberedSchemas {
    * @param context on which the future completes
    */
   Future<OldForms> formsOf(Actors actors, String partition, int origin, Context context) {
-    if (!hasLevel()) {
+    if (!hasRing()) {
       return Future.succeededFuture(OldForms.NONE);
     }
     String pattern = actors.pattern();

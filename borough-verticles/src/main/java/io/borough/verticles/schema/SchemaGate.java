@@ -264,7 +264,7 @@ public final class SchemaGate {
    */
   private static Future<Boolean> isForOtherCode(RememberedSchemas schemas, Actors actors, Payload call) {
     String method = call.headers().get(ServiceActor.METHOD);
-    if (method == null || !schemas.hasLevel()) {
+    if (method == null || !schemas.hasRing()) {
       return Future.succeededFuture(false);
     }
     Predicate<ActorSchema> fits = CallFit.of(method, call);

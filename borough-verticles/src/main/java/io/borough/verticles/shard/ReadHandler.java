@@ -13,7 +13,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.ShardRead;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ScanOpen;
-import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
@@ -123,7 +123,7 @@ final class ReadHandler {
       return false;
     }
     Replica replica = replicas.led(read, request.shard());
-    if (replica != null && !replica.clockAllows(Feature.EXPORTS.level())) {
+    if (replica != null && !replica.clockAllows(FeatureLevel.MESSAGES)) {
       read.fail(ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet"));
     } else if (replica != null) {
       read.reply(new ClockLagReply(replica.importLagMs()));

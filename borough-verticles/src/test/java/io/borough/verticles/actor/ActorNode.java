@@ -33,6 +33,7 @@ import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanOpen;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
@@ -111,7 +112,7 @@ final class ActorNode implements AutoCloseable {
     this.vertx = vertx;
     this.turns = new DeploymentRegistry(ofActors);
     await(client.open(vertx, "c1"));
-    RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
+    RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP, FeatureLevel.NEWEST);
     client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     lead(7);

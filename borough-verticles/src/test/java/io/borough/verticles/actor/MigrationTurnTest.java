@@ -11,8 +11,6 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.timer.TimerMessages.StoredTimerRequest;
-import io.borough.impl.topology.FeatureLevel;
-import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.options.ActorOptions;
 import io.borough.testing.UnitTest;
@@ -33,22 +31,9 @@ class MigrationTurnTest {
     }
   }
 
-  /** A node of the level before would not check the version, and drop the new fields. */
-  @Test
-  void nothingIsMigratedBeforeEveryNodeChecksVersions(Vertx vertx) {
-    try (ActorNode node = nodeAt(vertx, FeatureLevel.MESSAGES)) {
-      Future<?> request = node.sendOnce("actor-a", false, 60_000);
-
-      assertThat(failureOf(request)).isEqualTo(ErrorCode.NO_HANDLER);
-      assertThat(request.cause()).hasMessageContaining("feature level 10");
-      assertThat(node.writes).isEmpty();
-      assertThat(node.metric("versions.refused.total")).isEqualTo(1);
-    }
-  }
-
   @Test
   void aStepOfUnknownOutcomeTellsTheCallerThatItsOwnRequestHadNoEffect(Vertx vertx) {
-    try (ActorNode node = nodeAt(vertx, FeatureLevel.NEWEST)) {
+    try (ActorNode node = nodeOf(vertx)) {
       Future<?> request = node.sendOnce("actor-a", false, 60_000);
 
       take(node.writes).fail(ErrorCode.LEADERSHIP_LOST.failure("another node leads"));
@@ -61,7 +46,7 @@ class MigrationTurnTest {
 
   @Test
   void aStepThatTheShardHasNoRoomForIsReported(Vertx vertx) {
-    try (ActorNode node = nodeAt(vertx, FeatureLevel.NEWEST)) {
+    try (ActorNode node = nodeOf(vertx)) {
       Future<?> request = node.sendOnce("actor-a", false, 60_000);
 
       take(node.writes).fail(ErrorCode.OVERLOADED.failure("the partition would have too many tasks"));
@@ -71,10 +56,8 @@ class MigrationTurnTest {
     }
   }
 
-  private static ActorNode nodeAt(Vertx vertx, int level) {
+  private static ActorNode nodeOf(Vertx vertx) {
     ActorNode node = new ActorNode(vertx, Echo::new, new ActorOptions().setVersion(2));
-    Ring ring = node.client.routes().ring();
-    node.client.routes().setRing(ring.withFeatureLevel(level, ring.nodes()));
     node.stored = "{\"boroughVersion\":1}";
     node.client.messenger().handle(new MessageDispatcher(Service.STORAGE)
         .on(StoredTimerRequest.class, timers -> timers.reply(new ReadReply(List.of())))).await();

@@ -24,7 +24,6 @@ import io.borough.impl.message.task.TaskMessages.FoundTask;
 import io.borough.impl.message.task.TaskMessages.StoredTask;
 import io.borough.impl.message.task.TaskMessages.TaskPosition;
 import io.borough.impl.topology.FeatureLevel;
-import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.options.RequestOptions;
@@ -73,12 +72,6 @@ class ReplyPlacementTest {
     node.close();
   }
 
-  private void setLevel(int level) {
-    Ring ring = node.client.routes().ring();
-    node.client.routes().setRing(
-        ring.withFeatureLevel(level, ring.nodes().stream().map(each -> each.withFeatureLevel(level)).toList()));
-  }
-
   private Future<Payload> request(RequestOptions options) {
     return node.client.request("actor-a", Payload.of(null), options.setTimeoutMs(60_000));
   }
@@ -105,7 +98,6 @@ class ReplyPlacementTest {
 
   @Test
   void aPipelineDoesNotDependOnAReplyThatItsCallerMayRelease() {
-    setLevel(FeatureLevel.MESSAGES);
     List<EncodedCommand> writes = pipeline();
 
     assertThat(writes).extracting(write -> hex(write.answered().toBuffer())).containsExactlyElementsOf(ids);
@@ -117,7 +109,6 @@ class ReplyPlacementTest {
   /** The first link is released when its write is applied, which may be before the third write is proposed. */
   @Test
   void aWriteThatChangesNothingHasALinkOfItsOwn() {
-    setLevel(FeatureLevel.MESSAGES);
     node.freezeTime();
     await(node.client.messenger().handle(new MessageDispatcher(Service.STORAGE)
         .on(FindTask.class, asked -> asked.reply(new FoundTask(null, null)))));
@@ -140,17 +131,7 @@ class ReplyPlacementTest {
   }
 
   @Test
-  void belowItsLevelNoReplyIsInASession() {
-    setLevel(FeatureLevel.MESSAGES - 1);
-    List<EncodedCommand> writes = pipeline();
-
-    assertThat(writes).extracting(EncodedCommand::level).containsOnly(FeatureLevel.TURNS);
-    assertThat(writes.get(1).conditions()).extracting(each -> hex(each.key())).containsExactly(ids.peek());
-  }
-
-  @Test
   void aNamedRequestAndOneWithoutASessionGetRecordsOfTheirOwn() {
-    setLevel(FeatureLevel.MESSAGES);
     await(node.client.messenger().handle(new MessageDispatcher(Service.STORAGE)
         .on(StoredReplyRequest.class, asked -> asked.reply(new ReadReply(List.of(new ReadResult(null, 0)))))));
     request(new RequestOptions().setRequestId("named"));
@@ -165,7 +146,6 @@ class ReplyPlacementTest {
   /** Its session would refuse the turn, and so a caller who does not wait could end the actor. */
   @Test
   void aTurnThatOutlastsItsCallerGetsARecordOfItsOwn() {
-    setLevel(FeatureLevel.MESSAGES);
     assertThat(ActorNode.failureOf(node.impatient("", false, held))).isEqualTo(ErrorCode.TIMEOUT);
 
     assertThat(nextWrite().level()).isEqualTo(FeatureLevel.TURNS);

@@ -14,8 +14,6 @@ import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
-import io.borough.impl.topology.FeatureLevel;
-import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.options.ActorOptions;
@@ -27,7 +25,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -182,9 +179,8 @@ class TurnCallsTest {
     assertThat(received).containsExactlyInAnyOrder(new JsonObject().put("cents", 1), Buffer.buffer("one"));
   }
 
-  /** A node of an earlier version does not know a probe. */
   @Test
-  void aCircleIsProbedOnlyWhenEveryNodeReadsProbes() {
+  void aCircleOfCallsIsFoundByAProbe() {
     Open first = begin();
     node.sendOnce("actor-c", false, 30_000);
     Open second = take(open);
@@ -192,10 +188,6 @@ class TurnCallsTest {
         second.turn().request("actor-a", Payload.of(null), new RequestOptions()));
     confirmLeadership();
     confirmLeadership();
-    Awaitility.await().during(Duration.ofMillis(400)).until(() -> node.metric("turns.probes.total") == 0);
-    Ring ring = node.client.routes().ring();
-    node.client.routes().setRing(ring.withFeatureLevel(FeatureLevel.MESSAGES,
-        ring.nodes().stream().map(each -> each.withFeatureLevel(FeatureLevel.MESSAGES)).toList()));
     assertThat(failureOf(Future.all(calls))).isEqualTo(ErrorCode.WOULD_DEADLOCK);
   }
 

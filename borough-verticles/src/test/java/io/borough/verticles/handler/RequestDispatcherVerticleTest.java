@@ -7,7 +7,6 @@ import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.borough.PartitionSender;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
@@ -20,7 +19,6 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
@@ -349,16 +347,5 @@ class RequestDispatcherVerticleTest {
     assertThatThrownBy(() -> await(vertx.eventBus().request("desk", "stream")))
         .hasMessageContainingAll("UNREADABLE_REPLY", "[endless]");
     Awaitility.await().until(() -> client.streams().stats().sending() + client.streams().stats().receiving() == 0);
-  }
-
-  /** A leader of an earlier build would take the number for bytes, and named arguments for one object. */
-  @Test
-  void theValuesOfTheBusWaitForTheirFeatureLevel() {
-    assertThat(client.routes().featureLevel()).isLessThan(Feature.BUS_VALUES.level());
-    PartitionSender<String> sender = client.bus().sender("orders", new RequestOptions().addHeader("action", "note"));
-
-    for (Future<?> refused : List.of(ask(Payload.of(7L)), sender.write("text"))) {
-      assertThat(Futures.failure(refused)).hasMessageContaining("needs feature level 13");
-    }
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.impl.topology.Arc;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
@@ -162,7 +161,7 @@ public final class CalmPhase {
             () -> has + store.arc());
         require.accept(store.erasures().isEmpty(), () -> has + "an erasure");
         Arc search = node.stores().searchArc(replica.shard());
-        require.accept(replica.shard().isSystem() || ring.featureLevel() < FeatureLevel.LEVEL_12
+        require.accept(replica.shard().isSystem()
             || search != null && search.spans(arc.first(), arc.last()), () -> has + "the search arc " + search);
       }
     }

@@ -82,8 +82,7 @@ public final class ClientRuntime {
     this.cluster = new ClusterClient(state, limits, options.getRequestTimeoutMs());
     this.callers = new Callers(state, limits.maxBatchBytes());
     this.views = new Views(new ViewHost(cluster::partition,
-        (prefix, from) -> FeedStream.of(state.feed(prefix, true, from, limits).ofView()), options, ticker, clock,
-        () -> state.parts().routes().featureLevel()));
+        (prefix, from) -> FeedStream.of(state.feed(prefix, true, from, limits).ofView()), options, ticker, clock));
   }
 
   /** Returns the node's ticker, also while the node does not run. */
@@ -124,7 +123,7 @@ public final class ClientRuntime {
     return FrameMessenger.open(vertx, carrier, clusterId, options.getStream(), budget, ticker())
         .compose(messenger -> Membership.open(vertx, messenger)
             .compose(membership -> RoutingTable.open(vertx, messenger, membership)
-                .compose(routes -> MessageStreams.open(vertx, messenger, options.getStream(), routes::featureLevel)
+                .compose(routes -> MessageStreams.open(vertx, messenger, options.getStream())
                     .onSuccess(streams -> begin(vertx, messenger, membership, routes, streams)))
                 .recover(failure -> membership.close().transform(closed -> Future.failedFuture(failure))))
             .<Void>mapEmpty()

@@ -48,7 +48,6 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.feed.FeedMessages.RecentWrites;
 import io.borough.impl.message.feed.FeedMessages.RecentWritesRequest;
 import io.borough.impl.payload.SentStreams;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.info.ExportInfo;
 import io.borough.info.RingInfo;
@@ -111,7 +110,6 @@ public final class ClusterClient {
   public Future<ExportInfo> exportExactly(String name, WriteStream<Buffer> out, long timeoutMs) {
     PartitionCalls calls = new PartitionCalls(state, limits, name, null, timeoutMs);
     try {
-      Feature.EXACT_EXPORTS.require(calls.featureLevel());
       return new PartitionExport(calls, CallerContext.of(calls.vertx()), out, ExportLine.EXACT_VERSION).start();
     } catch (BoroughException e) {
       return calls.failed(e);
@@ -158,7 +156,7 @@ public final class ClusterClient {
   /** Returns a partition's last writes, as far as its leader has them in memory. */
   public Future<RecentWrites> recentWrites(String name, int limit, long timeoutMs) {
     return new PartitionCalls(state, limits, name, null, timeoutMs)
-        .list(Feature.RECENT_WRITES, null, limit, shard -> new RecentWritesRequest(shard, name, limit));
+        .list(null, limit, shard -> new RecentWritesRequest(shard, name, limit));
   }
 
   /** Opens the feed of one value or table in all partitions with a prefix. */

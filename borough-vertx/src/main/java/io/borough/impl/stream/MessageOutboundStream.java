@@ -169,7 +169,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
    * when it begins. A reply's reader is not asked, because a client may be of an earlier version at any level.
    */
   private void firstCredit() {
-    awaitsReader = offered && claim.hasRival() && streams.asksReaders();
+    awaitsReader = offered && claim.hasRival();
     if (awaitsReader) {
       streams.sendMessage(peer, new StreamData(streamId, seq, Buffer.buffer()));
     } else {

@@ -17,7 +17,6 @@ import io.borough.impl.message.StreamMessages.StreamEnd;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.peer.FrameMessenger;
@@ -57,7 +56,6 @@ public final class MessageStreams implements StreamTransport {
   private final Vertx vertx;
   private final FrameMessenger messenger;
   private final StreamOptions options;
-  private final FeatureLevel level;
   private final AtomicLong lastId = new AtomicLong();
   private final StreamRoom room;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -73,9 +71,8 @@ public final class MessageStreams implements StreamTransport {
 
   private record Key(BusId peer, long streamId) {}
 
-  private MessageStreams(Vertx vertx, FrameMessenger messenger, StreamOptions options, FeatureLevel level) {
+  private MessageStreams(Vertx vertx, FrameMessenger messenger, StreamOptions options) {
     this.vertx = vertx;
-    this.level = level;
     this.messenger = messenger;
     this.broken = messenger.ticker().environment().newConcurrentSet();
     this.options = options;
@@ -94,20 +91,9 @@ public final class MessageStreams implements StreamTransport {
     return options.isRefuseSpentSources();
   }
 
-  /** Returns whether every data node reports, when it is asked, that a stream's reader has begun. */
-  boolean asksReaders() {
-    return level.level() >= FeatureLevel.LEVEL_14;
-  }
-
-  /** Opens a transport that sends only what every version reads. */
-  public static Future<MessageStreams> open(Vertx vertx, FrameMessenger messenger, StreamOptions options) {
-    return open(vertx, messenger, options, () -> FeatureLevel.BASE);
-  }
-
   /** Opens the transport of a cluster's node. */
-  public static Future<MessageStreams> open(Vertx vertx, FrameMessenger messenger, StreamOptions options,
-      FeatureLevel level) {
-    MessageStreams streams = new MessageStreams(vertx, messenger, options, level);
+  public static Future<MessageStreams> open(Vertx vertx, FrameMessenger messenger, StreamOptions options) {
+    MessageStreams streams = new MessageStreams(vertx, messenger, options);
     Promise<Void> opened = CallerContext.promise(vertx);
     messenger.context().runOnContext(start -> {
       messenger.onPeerLost(peer -> streams.lose(peer, "the other node is gone"));

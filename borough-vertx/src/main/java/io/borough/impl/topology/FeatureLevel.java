@@ -54,7 +54,7 @@ public interface FeatureLevel {
 
   /**
    * Splits, erasures, log backups, versions of partitions, principals, cron expressions, and the salt that keeps the
-   * ids of messages apart from those of other clusters. {@link Feature} lists what callers may use from it on.
+   * ids of messages apart from those of other clusters.
    */
   int LEVEL_11 = 11;
 
@@ -78,6 +78,14 @@ public interface FeatureLevel {
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();
+
+  /** Throws {@code UNSUPPORTED} unless a cluster of this level reads a write of the needed one. */
+  static void requireForWrite(int needed, int level) {
+    if (level < needed) {
+      throw ErrorCode.UNSUPPORTED.failure("the write needs feature level " + needed + ", and the cluster has level "
+          + level + " until every node runs a version that reads a higher one");
+    }
+  }
 
   /**
    * Returns the failure of a node that must not run in a cluster, because it could not read what the others write.

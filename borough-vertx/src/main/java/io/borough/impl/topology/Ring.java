@@ -239,26 +239,20 @@ public final class Ring implements WireMessage {
         moments, split, hasTaskSettings);
   }
 
-  /** Returns the next table, with this state of backups. Throws {@code UNSUPPORTED} below their feature level. */
+  /** Returns the next table, with this state of backups. */
   public Ring withBackups(RingBackups next) {
-    Feature.BACKUPS.require(featureLevel);
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, next,
         moments, split, hasTaskSettings);
   }
 
-  /** Returns the next table, with this state of moments. Throws {@code UNSUPPORTED} below their feature level. */
+  /** Returns the next table, with this state of moments. */
   Ring withMoments(RingMoments next) {
-    Feature.MOMENTS.require(featureLevel);
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, backups,
         next, split, hasTaskSettings);
   }
 
-  /**
-   * Returns the next table, with this as its last split, and with the child's row if the split is committed. Throws
-   * {@code UNSUPPORTED} below the feature level of splits.
-   */
+  /** Returns the next table, with this as its last split, and with the child's row if the split is committed. */
   public Ring withSplit(RingSplit next) {
-    Feature.SPLITS.require(featureLevel);
     List<RingShard> rows = new ArrayList<>(shards);
     if (next.state() == RingSplit.State.COMMITTED) {
       rows.add(new RingShard(next.child(), next.point(), next.groupId(), 1, null, shard(next.parent()).replicas(),
@@ -268,9 +262,8 @@ public final class Ring implements WireMessage {
         moments, next, hasTaskSettings);
   }
 
-  /** Returns the next table, which {@link #hasTaskSettings}. Throws {@code UNSUPPORTED} below their feature level. */
+  /** Returns the next table, which {@link #hasTaskSettings}. */
   public Ring withTaskSettings() {
-    Feature.TASK_SETTINGS.require(featureLevel);
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, backups,
         moments, split, true);
   }
@@ -462,11 +455,11 @@ public final class Ring implements WireMessage {
     boolean hasBackups = featureLevel >= FeatureLevel.MESSAGES && wire.remaining() > 0;
     RingBackups backups =
         hasBackups ? RecordCodec.of(RingBackups.class).read(wire.part(wire.int32())) : RingBackups.NONE;
-    RingMoments moments = hasBackups && Feature.MOMENTS.isAvailable(featureLevel) && wire.remaining() > 0
+    RingMoments moments = hasBackups && featureLevel >= FeatureLevel.LEVEL_11 && wire.remaining() > 0
         ? RecordCodec.of(RingMoments.class).read(wire.part(wire.int32())) : RingMoments.NONE;
-    RingSplit split = hasBackups && Feature.SPLITS.isAvailable(featureLevel) && wire.remaining() > 0
+    RingSplit split = hasBackups && featureLevel >= FeatureLevel.LEVEL_11 && wire.remaining() > 0
         ? RecordCodec.of(RingSplit.class).read(wire.part(wire.int32())) : RingSplit.NONE;
-    boolean hasTaskSettings = Feature.TASK_SETTINGS.isAvailable(featureLevel) && wire.remaining() > 0 && wire.bool();
+    boolean hasTaskSettings = featureLevel >= FeatureLevel.LEVEL_12 && wire.remaining() > 0 && wire.bool();
     try {
       return new Ring(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, tombstones, backups,
           moments, split, hasTaskSettings);

@@ -20,7 +20,6 @@ import io.borough.impl.probe.Probes;
 import io.borough.impl.schema.OldForms;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.info.ViewInfo;
 import io.vertx.core.AsyncResult;
@@ -308,7 +307,6 @@ final class ViewFollower {
       if (!ActorCalls.skipsUnreadable(declared.function())) {
         throw e;
       }
-      Feature.SKIPPING_VIEWS.require(host.featureLevel().getAsInt());
       if (skipWarnings.allows()) {
         LOG.warn("the view " + declared.name() + " skips an entry of " + change.partition(), e);
       }

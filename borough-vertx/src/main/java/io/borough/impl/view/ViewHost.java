@@ -10,7 +10,6 @@ import io.borough.options.BoroughOptions;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 
 /**
  * What views need from their node.
@@ -18,10 +17,9 @@ import java.util.function.IntSupplier;
  * @param partitions as {@code Borough.partition}
  * @param changes as {@code Borough.changes}, with all shared data and schedules
  * @param options the node's, for its limits and its deadline
- * @param featureLevel the cluster's, while the node runs
  */
 public record ViewHost(Function<String, Partition> partitions, BiFunction<String, ChangeOptions, ChangeStream> changes,
-    BoroughOptions options, Ticker ticker, NodeClock clock, IntSupplier featureLevel) {
+    BoroughOptions options, Ticker ticker, NodeClock clock) {
   private static final int MAX_STEP_BYTES = 1 << 20;
 
   /** Returns the size of a write that leaves room for the former and the new rows of one more entry, and the head. */

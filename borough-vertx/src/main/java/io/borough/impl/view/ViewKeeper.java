@@ -9,7 +9,6 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.message.StatusMessages.KeeperLag;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -160,9 +159,6 @@ final class ViewKeeper {
   }
 
   private Future<NextPoll> actOn(List<Entry> signs) {
-    if (declared.scope().totals() != null) {
-      Feature.VIEW_TOTALS.require(host.featureLevel().getAsInt());
-    }
     ViewHead head = signs.get(0) == null ? null : store.decode(signs.get(0));
     Entry heartbeat = signs.get(1);
     Standing standing = Standing.of(head, declared, seenViewId);

@@ -9,7 +9,6 @@ import io.borough.error.UnavailableException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -64,7 +63,6 @@ final class ViewWait {
       if (head != null && head.builds().servedTotals() != null) {
         return Future.succeededFuture(true);
       }
-      Feature.VIEW_TOTALS.require(host.featureLevel().getAsInt());
       if (head == null && declared.getAsInt() == 0) {
         throw absent(name);
       } else if (head != null && head.scope().totals() == null && head.version() >= declared.getAsInt()) {

@@ -58,9 +58,9 @@ public final class AloneNode implements AutoCloseable {
     this.ownsVertx = ownsVertx;
     client = new ClientRuntime(options, ticker, NodeClock.SYSTEM);
     await(client.open(vertx, "c1"));
-    RingNode self = new RingNode(nodeId, "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
+    RingNode self = new RingNode(nodeId, "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP, FeatureLevel.NEWEST);
     client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true,
-        self.withFeatureLevel(FeatureLevel.NEWEST), "c1", List.of(), false));
+        self, "c1", List.of(), false));
     Awaitility.await().pollInterval(Duration.ofMillis(1))
         .until(() -> client.membership().byNodeId(nodeId) != null); // or requests are sent again
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));

@@ -3,7 +3,6 @@ package io.borough.impl.client;
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.Partition;
 import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
@@ -15,11 +14,8 @@ import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ScanPage;
-import io.borough.impl.topology.Ring;
-import io.borough.impl.transport.Inbound;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.BufferSink;
-import io.borough.testing.Futures;
 import io.borough.testing.ListStream;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
@@ -33,30 +29,6 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ExportCallsTest {
   private static final Buffer KEY = Buffer.buffer("k");
-
-  private static void setLevel(AloneNode node, int level) {
-    Ring ring = node.client.routes().ring();
-    node.client.routes().setRing(
-        ring.withFeatureLevel(level, ring.nodes().stream().map(each -> each.withFeatureLevel(level)).toList()));
-  }
-
-  @Test
-  void belowLevel10NothingIsSentAndNothingIsRead() {
-    Queue<Inbound<?>> sent = new ConcurrentLinkedQueue<>();
-    try (AloneNode node = new AloneNode(new BoroughOptions())) {
-      node.serve(Service.RAFT, sent::add);
-      setLevel(node, 9);
-      Partition partition = node.client.partition("p");
-
-      assertThat(List.of(partition.exportTo(new BufferSink()),
-          partition.importFrom(new ListStream<>(List.of(), new IllegalStateException("read")))))
-          .map(Futures::failure).allSatisfy(failure -> {
-            assertThat(failure.code()).isEqualTo(ErrorCode.UNSUPPORTED);
-            assertThat(failure).hasMessageContaining("an export or an import needs feature level 10");
-          });
-      assertThat(sent).isEmpty();
-    }
-  }
 
   /** After an outage a log's clock can be hours behind, and another cluster's is not. */
   @Test
@@ -77,7 +49,6 @@ class ExportCallsTest {
           request.reply(new WriteReply(1));
         }
       });
-      setLevel(node, 10);
       BufferSink out = new BufferSink();
 
       await(node.client.partition("p").exportTo(out));

@@ -52,7 +52,5 @@ class RingBackupsTest {
         0000004f 0000000000000002 0000000000000002 00000000
         0000001a 0000000000000002 0000000000000009 00000192 00000002 6e6f
         00000018 0000000000000001 0000000000000005 00000000 00000000 01""".replaceAll("\\s", ""));
-    assertThatThrownBy(() -> plain.withFeatureLevel(8, List.of(node)).withBackups(state))
-        .hasMessageContaining("a backup needs feature level 10");
   }
 }

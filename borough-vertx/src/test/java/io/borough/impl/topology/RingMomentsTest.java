@@ -114,7 +114,5 @@ class RingMomentsTest {
     assertThat(RecordCodec.of(RingMoments.LogPosition.class).read(new WireReader(
         HexFormat.of().parseHex("0000000000000007" + "0000000000000008" + "0000000000000009"))))
         .as("a log position of level 11").isEqualTo(new RingMoments.LogPosition(new UUID(7, 8), 9, List.of()));
-    assertThatThrownBy(() -> RingMoments.begin(PLAIN.withFeatureLevel(10, List.of(NODE))))
-        .hasMessageContaining("a backup of the log needs feature level 11");
   }
 }

@@ -23,7 +23,7 @@ class RecentLagsTest {
   private final Vertx vertx = Vertx.vertx();
   private final Context context = vertx.getOrCreateContext();
   private final RecentLags lags =
-      new RecentLags(new ViewHost(null, null, null, new ManualTicker(), null, null), context);
+      new RecentLags(new ViewHost(null, null, null, new ManualTicker(), null), context);
   private long revision;
 
   @AfterEach

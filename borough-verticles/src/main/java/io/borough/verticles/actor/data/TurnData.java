@@ -14,7 +14,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.outbox.StoredMessage;
-import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.client.task.TaskCallbacks;
 import io.borough.impl.client.task.TaskRules;
 import io.borough.impl.client.timer.StoredTimer;
@@ -29,8 +28,6 @@ import io.borough.impl.spi.DecodedEntries;
 import io.borough.impl.spi.NamedTimers;
 import io.borough.impl.spi.TableWalks;
 import io.borough.impl.spi.TypedTasks;
-import io.borough.impl.topology.Feature;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -154,9 +151,9 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
     return origin().taskResult();
   }
 
-  /** Returns what the causes of the turn's tasks, messages and timers follow from; null below feature level 12. */
+  /** Returns what the causes of the turn's tasks, messages and timers follow from. */
   private Cause cause() {
-    if (cause == null && featureLevel() >= FeatureLevel.LEVEL_12) {
+    if (cause == null) {
       cause = Objects.requireNonNullElse(origin().cause(), new Cause(salt, now().toEpochMilli()))
           .then(origin().hasDerivedId() ? "" : partition());
     }
@@ -165,7 +162,7 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
 
   @Override
   public Turn setCause(String text) {
-    return use(Feature.NAMED_CAUSES, () -> {
+    return use(() -> {
       namedCause = text == null ? null : Cause.of("named", partition(), checkedCause(text));
       return this;
     });
@@ -173,7 +170,7 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
 
   @Override
   public Turn deriveNextId(String text) {
-    return use(Feature.DERIVED_IDS, () -> {
+    return use(() -> {
       nextDerived = Cause.of("derived", checkedCause(Objects.requireNonNullElse(text, "")));
       return this;
     });
@@ -201,7 +198,7 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
 
   @Override
   public Turn ask(String receiver, Payload payload, Payload onAnswer) {
-    TurnOutbox.Message message = use(Feature.ANSWERS, () -> post(Duration.ZERO, receiver, payload));
+    TurnOutbox.Message message = post(Duration.ZERO, receiver, payload);
     message.onRefusal(onAnswer);
     message.ask();
     return this;
@@ -209,12 +206,12 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
 
   @Override
   public Started askTyped(String receiver, Payload call) {
-    return use(Feature.ANSWERS, () -> post(Duration.ZERO, receiver, call)).ask();
+    return post(Duration.ZERO, receiver, call).ask();
   }
 
   private TurnOutbox.Message post(Duration delay, String receiver, Payload payload) {
     UnaryOperator<Payload> carried = storing(Kind.MESSAGE, receiver, payload);
-    return use(Feature.MESSAGES, () -> {
+    return use(() -> {
       outbox = outbox == TurnOutbox.NONE ? new TurnOutbox() : outbox;
       return outbox.add(this, delay, receiver, payload, carried, takeGivenCause());
     });
@@ -229,17 +226,16 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
 
   @Override
   public Turn startTask(String key, String name, Payload input) {
-    return use(Feature.MESSAGES, () -> {
+    return use(() -> {
       String stored = local.rules().storedTaskName(name);
       Buffer encoded = TaskRules.encodeInput(startingTask(stored, input), principal());
-      PayloadStreams.requireReadable(TaskRules.partsOfInput(encoded), this::featureLevel);
       return change(new TaskChange.Start(key, stored, encoded));
     });
   }
 
   @Override
   public Started startTyped(String key, Class<?> type, Payload call) {
-    return use(Feature.TYPED_TASKS, () -> { // an earlier node would give the result to taskEnded
+    return use(() -> {
       String stored = local.rules().storedTaskName(type, call);
       TypedStart started = new TypedStart(
           new TaskChange.Start(key, stored, TaskRules.encodeInput(startingTask(stored, call), null)));
@@ -266,7 +262,7 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
 
     @Override
     public void add(boolean ofSuccess, Callback callback) {
-      use(Feature.MESSAGES, () -> {
+      use(() -> {
         local.rules().checkMethod(partition(), callback.method());
         callbacks = callbacks.with(ofSuccess, callback);
         TaskChange.Start former = change;
@@ -279,7 +275,7 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
 
   @Override
   public Turn cancelTask(String key) {
-    return use(Feature.MESSAGES, () -> change(new TaskChange.Cancel(key)));
+    return use(() -> change(new TaskChange.Cancel(key)));
   }
 
   private Turn change(TaskChange change) {
@@ -290,11 +286,6 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
   @Override
   public void setKeyInId(String key, String keyInId) {
     tasks.setKeyInId(key, keyInId);
-  }
-
-  @Override
-  public int featureLevel() {
-    return calls().featureLevel();
   }
 
   @Override
@@ -332,7 +323,6 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
   public Turn setCron(String id, Cron cron, Payload given) {
     Timer running = timer(); // now() is an estimate, and may lie just before the time that is running
     Instant from = running != null && running.due().isAfter(now()) ? running.due() : now();
-    use(Feature.SCHEDULES, () -> null);
     return check(writes -> caused(writes).setCron(id, cron, from, withPassedOn(ofTimer(given))));
   }
 
@@ -349,12 +339,12 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
     return storing(Kind.TIMER, partition(), ofTimer(given)).apply(given);
   }
 
-  /** Checks the payload of a timer. A node of an earlier version would call another method than it names. */
+  /** Checks the payload of a timer. */
   private Payload ofTimer(Payload given) {
-    if (given != null && NamedTimers.isNamed(given)) {
-      return use(Feature.NAMED_TIMERS, () -> given);
+    if (given == null || NamedTimers.isNamed(given) || !given.headers().contains(Timer.CALLS_METHOD)) {
+      return given;
     }
-    return given == null || !given.headers().contains(Timer.CALLS_METHOD) ? given : use(Feature.MESSAGES, () -> {
+    return use(() -> {
       local.rules().checkMethod(partition(), given);
       return given;
     });
@@ -448,8 +438,7 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
     int maxTasks = origin().isMigration() ? MIGRATION_TASKS : local.rules().maxTasks();
     long maxMessages = origin().isMigration() ? MIGRATION_OUTBOX : (long) outboxes * local.rules().maxOutbox();
     Command written = tasks == TurnTasks.NONE ? batch.command() : tasks.addTo(batch.command(), maxTasks, this::cause);
-    return outbox == TurnOutbox.NONE ? written : outbox.addTo(written, maxMessages,
-        featureLevel() < FeatureLevel.LEVEL_11 ? 0 : salt, cause()); // an earlier node would show another id
+    return outbox == TurnOutbox.NONE ? written : outbox.addTo(written, maxMessages, salt, cause());
   }
 
   public TurnOutbox outbox() {

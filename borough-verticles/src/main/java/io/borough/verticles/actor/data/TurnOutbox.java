@@ -8,7 +8,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.outbox.StoredMessage;
 import io.borough.impl.client.outbox.StoredQuestion;
-import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.task.TaskCallbacks;
 import io.borough.impl.client.timer.StoredTimer;
@@ -22,7 +21,6 @@ import io.borough.impl.message.outbox.OutboxMessages.DueMessage;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.TypedTasks.Callback;
 import io.borough.impl.spi.TypedTasks.Started;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.PartitionHash;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -93,7 +91,7 @@ public final class TurnOutbox {
 
     @Override
     public void add(boolean ofSuccess, Callback callback) {
-      turn.use(Feature.MESSAGES, () -> {
+      turn.use(() -> {
         turn.local.rules().checkMethod(turn.partition(), callback.method());
         question = new StoredQuestion(null, 0, question.callbacks().with(ofSuccess, callback));
         return turn.count(callback.method().length() + callback.bound().length());
@@ -102,13 +100,12 @@ public final class TurnOutbox {
 
     @Override
     public void onRefusal(Payload undo) {
-      turn.use(Feature.MESSAGES, () -> {
+      turn.use(() -> {
         Payload stored = undo == null ? null : carried.apply(undo);
         if (onRefusal != null) {
           throw ErrorCode.INVALID_ARGUMENT.failure("the message to " + receiver + " has its onRefusal already");
         }
         onRefusal = StoredMessage.encode(stored);
-        PayloadStreams.requireReadable(onRefusal, turn.calls()::featureLevel);
         turn.local.rules().checkMethod(turn.partition(), undo);
         return turn.count(onRefusal.heldBytes());
       });
@@ -131,7 +128,6 @@ public final class TurnOutbox {
     }
     Message message = new Message(turn, delay, receiver, stored, carried, given);
     messages.add(message);
-    PayloadStreams.requireReadable(message.payload, turn.calls()::featureLevel);
     turn.local.rules().checkMethod(receiver, payload);
     int principalBytes = turn.principal() == null ? 0 : Buffer.buffer(turn.principal().name()).length();
     turn.count(message.receiver.length() + message.payload.heldBytes() + principalBytes);

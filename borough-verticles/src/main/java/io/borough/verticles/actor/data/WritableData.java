@@ -22,7 +22,6 @@ import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.KeyUpdates;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -240,11 +239,10 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
     return check(writes -> writes.countOther(bytes));
   }
 
-  /** Uses a feature. Its refusal fails the turn, and is what the turn's caller gets. */
-  final synchronized <T> T use(Feature feature, Supplier<T> write) {
+  /** Makes a write that may be refused. The refusal fails the turn, and is what the turn's caller gets. */
+  final synchronized <T> T use(Supplier<T> write) {
     requireOpen();
     try {
-      feature.require(calls().featureLevel());
       return write.get();
     } catch (BoroughException e) {
       refuse(e);

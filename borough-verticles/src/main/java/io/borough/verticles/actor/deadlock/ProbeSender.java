@@ -8,7 +8,6 @@ import io.borough.impl.message.DeadlockMessages.OpenCall;
 import io.borough.impl.message.DeadlockMessages.WaitProbe;
 import io.borough.impl.message.DeadlockMessages.WaitReport;
 import io.borough.impl.message.DeadlockMessages.WithdrawCalls;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
@@ -55,7 +54,6 @@ final class ProbeSender {
   private <R extends WireMessage> Future<R> send(String partition, Function<ShardId, WireMessage> message) {
     try {
       RequestRouter current = router.get();
-      Feature.MESSAGES.require(current.routes().featureLevel()); // an older node does not know these messages
       return current.<R>call(partition, (shard, busId) -> message.apply(shard), RetryPolicy.READ, null, TIMEOUT_MS)
           .map(RoutedReply::reply);
     } catch (BoroughException e) { // or the node has stopped

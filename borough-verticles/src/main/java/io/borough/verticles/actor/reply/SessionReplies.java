@@ -5,7 +5,6 @@ import io.borough.impl.client.request.RequestSession;
 import io.borough.impl.command.Command.Mutation.StoreReply;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
-import io.borough.impl.topology.FeatureLevel;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;
@@ -23,11 +22,9 @@ public final class SessionReplies {
   private static final long KEEP_LINK_MS = 10_000; // the next write is queued already
   private static final long LATE_MS = 100; // a caller's deadline is earlier than the one that this node has
 
-  private final FeatureLevel features;
   private final RequestSession links;
 
-  public SessionReplies(FeatureLevel features, Ticker ticker) {
-    this.features = features;
+  public SessionReplies(Ticker ticker) {
     this.links = new RequestSession(ticker);
   }
 
@@ -44,8 +41,7 @@ public final class SessionReplies {
   }
 
   private StoreReply inSession(StoreReply reply, long firstOpen) {
-    return features.level() < FeatureLevel.MESSAGES ? reply
-        : new StoreReply(reply.requestId(), reply.reply(), reply.keepMs(), firstOpen);
+    return new StoreReply(reply.requestId(), reply.reply(), reply.keepMs(), firstOpen);
   }
 
   /**

@@ -4,8 +4,6 @@ import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.sweep.StoredVersion;
-import io.borough.impl.topology.Feature;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.actor.data.ReadableData;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -16,7 +14,6 @@ import io.vertx.core.buffer.Buffer;
  */
 public final class VersionCheck {
   private final int version;
-  private final FeatureLevel cluster;
   private final VersionTroubles troubles;
 
   /** What is to happen before an actor is called. */
@@ -32,9 +29,8 @@ public final class VersionCheck {
   public record Refused(BoroughException why) implements Verdict {}
 
   /** Creates the check for actors of a version, which is 0 for those without one. */
-  public VersionCheck(int version, FeatureLevel cluster, VersionTroubles troubles) {
+  public VersionCheck(int version, VersionTroubles troubles) {
     this.version = version;
-    this.cluster = cluster;
     this.troubles = troubles;
   }
 
@@ -59,9 +55,6 @@ public final class VersionCheck {
     if (stored.neededVersion() > version) {
       return refuse(state, "partition " + name + " has version " + stored.neededVersion() + ", and the actors of its"
           + " leader have version " + version + ": deploy them with at least the partition's version");
-    } else if (version > 0 && !Feature.VERSIONS.isAvailable(cluster.level())) { // earlier nodes ignore versions
-      return refuse(state, "the actors of partition " + name + " have a version, which feature level " + cluster.level()
-          + " lacks: finish the upgrade of Borough on all nodes");
     } else if (version > 0 && bytes != null && found == null) {
       BoroughException failure = ErrorCode.ACTIVATION_FAILED.failure("partition " + name + " cannot be migrated,"
           + " because its key " + StoredVersion.KEY + " holds something else than a version");

@@ -9,7 +9,6 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.admin.ScheduleClient;
 import io.borough.impl.spi.BlockingFunction;
-import io.borough.impl.topology.Feature;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.handler.Deployment.Functions;
 import io.borough.verticles.handler.DeploymentRegistry;
@@ -25,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -48,7 +46,7 @@ public final class ScheduleRegistry {
    *
    * @param context creates a context that lasts as long as the run
    */
-  public record Host(ClusterClient cluster, IntSupplier featureLevel, Supplier<Context> context) {}
+  public record Host(ClusterClient cluster, Supplier<Context> context) {}
 
   /** Creates the schedules of a node, each of which adds a pattern and a task's function to the registry. */
   public ScheduleRegistry(DeploymentRegistry registry) {
@@ -118,11 +116,10 @@ public final class ScheduleRegistry {
 
   private void declare(Host run, String name, Cron cron, boolean isFirst) {
     Context context = Vertx.currentContext();
-    Future.succeededFuture().compose(now -> {
-      Feature.SCHEDULES.require(run.featureLevel().getAsInt());
-      // A timer that has these times already stays as it is, so a start loses no run that is overdue.
-      return run.cluster().partition(ScheduleClient.partitionOf(name)).setCron(name, cron, null);
-    }).onSuccess(revision -> declared(run, name)).onFailure(cause -> {
+    // A timer that has these times already stays as it is, so a start loses no run that is overdue.
+    Future<Long> stored = Future.succeededFuture()
+        .compose(_ -> run.cluster().partition(ScheduleClient.partitionOf(name)).setCron(name, cron, null));
+    stored.onSuccess(_ -> declared(run, name)).onFailure(cause -> {
       if (isCurrent(run)) {
         if (isFirst) {
           LOG.warn("The times of the schedule {} are set as soon as possible: {}", name, Failures.messageOf(cause));

@@ -1,6 +1,5 @@
 package io.borough.verticles.raft.monitor;
 
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingMoments;
 import io.borough.verticles.raft.group.HostedGroup;
@@ -37,8 +36,7 @@ public final class LogKeeper implements GroupMonitor {
     if (ring == null) {
       return;
     }
-    boolean keeps = maxBytes > 0 && Feature.MOMENTS.isAvailable(ring.featureLevel())
-        && !isDiskNearlyFull.getAsBoolean();
+    boolean keeps = maxBytes > 0 && !isDiskNearlyFull.getAsBoolean();
     Map<UUID, Long> positions = new HashMap<>();
     ring.moments().positions().forEach(position -> positions.put(position.groupId(), position.index()));
     for (HostedGroup group : open) {

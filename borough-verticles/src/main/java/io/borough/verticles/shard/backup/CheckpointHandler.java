@@ -9,7 +9,6 @@ import io.borough.impl.message.backup.BackupMessages.Checkpointed;
 import io.borough.impl.message.backup.BackupMessages.CutShard;
 import io.borough.impl.message.backup.BackupMessages.HoldMessages;
 import io.borough.impl.message.backup.BackupMessages.MessagesHeld;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
@@ -63,7 +62,7 @@ public final class CheckpointHandler implements ShardFeature {
       return;
     }
     int level = features.level();
-    if (!replica.mayPropose() || !Feature.BACKUPS.isAvailable(level)) { // this node's ring may be about to arrive
+    if (!replica.mayPropose()) {
       inbound.fail(notYet(replica));
       return;
     }

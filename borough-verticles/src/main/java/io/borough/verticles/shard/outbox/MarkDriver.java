@@ -36,7 +36,7 @@ public final class MarkDriver extends TermDriver<MarkSweep> {
 
   @Override
   protected boolean isHeld() {
-    return features.level() < FeatureLevel.LEVEL_13 || routes.ring() == null || routes.isResting();
+    return routes.ring() == null || routes.isResting();
   }
 
   /** Measures the marks that the shards which this node leads cannot sweep. */

@@ -46,7 +46,6 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
   private final LeadershipTracker leadership;
   private final CommandBatcher batcher;
   private final TermClock clock;
-  private final FeatureLevel features;
   private final Ticker ticker;
   private final InitialExpiry initialExpiry;
   private long timelyTerm = NO_TERM; // in which the last check found that writes need not await the time
@@ -63,12 +62,11 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.groupId = groupId;
     this.log = log;
     this.leadership = leadership;
-    this.features = setup.features();
     this.ticker = setup.ticker();
     this.initialExpiry = new InitialExpiry(this, ticker);
     this.clock = new TermClock(setup.clock(), log.applier().clock(), this::appliedClockLagMs, this::nextExpiryMs,
         new VoterClocks.OfReplica(clocks, this));
-    this.batcher = new CommandBatcher(setup.options(), features, this::clockAllows, this::awaitsTime,
+    this.batcher = new CommandBatcher(setup.options(), setup.features(), this::clockAllows, this::awaitsTime,
         entry -> log.submit(redacted(entry).dated(clock.dateMs(readyTerm())), this), gathering,
         new EntryOverlap(() -> clocks.roundTripNanos(peers())), ticker);
   }
@@ -123,7 +121,7 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
    */
   public boolean awaitsTime() {
     long term = readyTerm();
-    if (term == NO_TERM || shard.isSystem() || features.level() < FeatureLevel.ENTRY_KINDS) {
+    if (term == NO_TERM || shard.isSystem()) {
       return false;
     }
     long nanos = ticker.nanos();
@@ -223,17 +221,13 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
 
   @Override
   public Long clockLagMs() {
-    Long lagMs = clock.lagMs(readyTerm());
-    if (lagMs == null || features.level() >= FeatureLevel.LEVEL_13) {
-      return lagMs;
-    }
-    return Math.min(lagMs, LogEntry.UNKNOWN_LAG_MS);
+    return clock.lagMs(readyTerm());
   }
 
   /** Returns the lag by which an import converts expiries, so that none is early. */
   public long importLagMs() {
-    return LogEntry.isUnknownLag(appliedClockLagMs()) && features.level() >= FeatureLevel.LEVEL_13
-        ? clock.leastLagMs(readyTerm()) : ClockLagProposer.safeLagMs(this);
+    return LogEntry.isUnknownLag(appliedClockLagMs()) ? clock.leastLagMs(readyTerm())
+        : ClockLagProposer.safeLagMs(this);
   }
 
   @Override

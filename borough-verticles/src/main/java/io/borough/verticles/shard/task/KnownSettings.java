@@ -5,8 +5,6 @@ import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.text.LogLimiter;
-import io.borough.impl.topology.Feature;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.TaskLimits.Limits;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
@@ -33,7 +31,6 @@ final class KnownSettings {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Supplier<Future<TaskSettings>> reader;
-  private final FeatureLevel features;
   private final BooleanSupplier mayExist;
   private final Ticker ticker;
   private final Runnable changed;
@@ -50,10 +47,9 @@ final class KnownSettings {
    * @param mayExist returns whether the ring says that there may be settings
    * @param changed called when attempts that have waited may be able to begin
    */
-  KnownSettings(Supplier<Future<TaskSettings>> reader, FeatureLevel features, BooleanSupplier mayExist,
+  KnownSettings(Supplier<Future<TaskSettings>> reader, BooleanSupplier mayExist,
       Ticker ticker, Runnable changed) {
     this.reader = reader;
-    this.features = features;
     this.mayExist = mayExist;
     this.ticker = ticker;
     this.changed = changed;
@@ -62,9 +58,6 @@ final class KnownSettings {
 
   /** Returns the setting of a stored name, or null while attempts wait for a read. Begins a read if one is due. */
   TaskSetting of(String name) {
-    if (known == null && !Feature.TASK_SETTINGS.isAvailable(features.level())) {
-      return TaskSetting.NONE;
-    }
     if (!reading && ticker.nanos() - dueNanos >= 0) {
       doubted = ticker.nanos() - dueNanos > FRESH_NANOS;
       read();

@@ -5,7 +5,6 @@ import io.borough.impl.message.task.TaskMessages;
 import io.borough.impl.message.task.TaskMessages.DueTask;
 import io.borough.impl.message.task.TaskMessages.StoredTask;
 import io.borough.impl.message.task.TaskMessages.TaskPosition;
-import io.borough.impl.topology.Arc;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.term.TermDriver;
 import io.borough.verticles.statemachine.task.QueueChanges;
@@ -29,7 +28,6 @@ final class ShardTasks implements TermDriver.Work {
   private final TaskFunctions functions;
   private final Function<String, TaskSlots> slots;
   private final TaskMetrics metrics;
-  private final Runnable ended;
   private final OutcomeTurns outcomes;
   private final Map<String, TaskAttempts> names = new HashMap<>();
 
@@ -37,15 +35,13 @@ final class ShardTasks implements TermDriver.Work {
    * Begins a term.
    *
    * @param slots returns the node's slots of a name that has a function
-   * @param ended called when the term has ended
    */
   ShardTasks(LedTerm led, TaskFunctions functions, Function<String, TaskSlots> slots, TaskMetrics metrics,
-      Executor eventLoop, Runnable ended) {
+      Executor eventLoop) {
     this.led = led;
     this.functions = functions;
     this.slots = slots;
     this.metrics = metrics;
-    this.ended = ended;
     this.outcomes = new OutcomeTurns(led, metrics);
     led.store().onTasks(changes -> changed(changes, eventLoop)); // before the first read
   }
@@ -72,13 +68,6 @@ final class ShardTasks implements TermDriver.Work {
     led.store().onTasks(null);
     names.values().forEach(TaskAttempts::end);
     outcomes.end();
-    ended.run();
-  }
-
-  /** Returns the fraction of the ring that the shard holds. The store knows of a split before the node's ring does. */
-  double share() {
-    Arc arc = led.store().arc();
-    return arc == null ? 0 : Math.scalb((double) ((arc.last() - arc.first()) >>> 1), -63);
   }
 
   @Override

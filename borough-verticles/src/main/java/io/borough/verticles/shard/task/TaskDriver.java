@@ -20,7 +20,6 @@ import io.borough.impl.message.task.TaskMessages.StoredTasksRequest;
 import io.borough.impl.message.task.TaskMessages.TasksPage;
 import io.borough.impl.message.task.TaskMessages.TasksRequest;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.Inbound;
@@ -28,7 +27,6 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.TaskOptions;
-import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
@@ -45,7 +43,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
 
 /**
  * Has a {@link ShardTasks} for each term in which this node leads a shard, and the slots that they share.
@@ -53,21 +50,17 @@ import org.slf4j.Logger;
  * <p>Thread: the event loop; the metrics may be read from any.
  */
 public final class TaskDriver extends TermDriver<ShardTasks> {
-  private static final Logger LOG = EscapingLogger.of(TaskDriver.class);
-
   private final Messenger messenger;
   private final RoutingTable routes;
   private final TaskFunctions functions;
   private final Executor eventLoop;
   private final NodeClock clock;
-  private final FeatureLevel features;
   private final DueAlarm<TaskSlots> alarm;
   private final KnownSettings settings;
   private final TaskMetrics metrics = new TaskMetrics();
   private final Map<String, TaskSlots> slots = new HashMap<>();
   private final Peers peers;
   private final LastAttempts lastAttempts;
-  private TaskSlots.Share share;
 
   public TaskDriver(Messenger messenger, PeerDirectory directory, RoutingTable routes, TaskFunctions functions,
       Scheduler scheduler, Executor eventLoop, long pollMs, RaftConfig setup) {
@@ -77,21 +70,18 @@ public final class TaskDriver extends TermDriver<ShardTasks> {
     this.functions = functions;
     this.eventLoop = eventLoop;
     this.clock = setup.clock();
-    this.features = setup.features();
     this.alarm = new DueAlarm<>(scheduler, pollMs);
-    this.settings = new KnownSettings(functions.settings(), features,
+    this.settings = new KnownSettings(functions.settings(),
         () -> routes.ring() != null && routes.ring().hasTaskSettings(), messenger.ticker(),
         () -> eventLoop.execute(() -> allWork().forEach(ShardTasks::poll)));
     this.peers = new Peers(directory);
     this.lastAttempts = new LastAttempts(functions.partition());
-    this.share = new TaskSlots.Share(0, clock.nanos());
   }
 
   /** Attempts may outlast their term. Their outcomes are ignored, but they release their slots. */
   @Override
   protected ShardTasks begin(Replica replica, long term) {
-    return new ShardTasks(ledTerm(replica, term, LateResults.DELIVERED), functions, this::slotsOf, metrics, eventLoop,
-        this::followShare);
+    return new ShardTasks(ledTerm(replica, term, LateResults.DELIVERED), functions, this::slotsOf, metrics, eventLoop);
   }
 
   @Override
@@ -105,11 +95,7 @@ public final class TaskDriver extends TermDriver<ShardTasks> {
 
   private TaskSlots newSlots(String name) {
     TaskOptions options = functions.options().apply(name);
-    if ((options.getClusterRate() > 0 || options.getClusterRunning() > 0) && features.level() < FeatureLevel.LEVEL_12) {
-      LOG.warn("The cluster has feature level {}. This node keeps to its share of the cluster's limits for the tasks"
-          + " {}, but nodes of a version before level {} do not", features.level(), name, FeatureLevel.LEVEL_12);
-    }
-    return new TaskSlots(name, options, () -> settings.of(name), share, clock, alarm, metrics, peers, lastAttempts);
+    return new TaskSlots(name, options, () -> settings.of(name), clock, alarm, metrics, peers, lastAttempts);
   }
 
   @Override
@@ -124,18 +110,6 @@ public final class TaskDriver extends TermDriver<ShardTasks> {
     String name = inbound.message().name();
     inbound.reply(functions.options().apply(name) == null ? SlotReport.NONE
         : slotsOf(name).exchange(inbound.from(), inbound.message().report()));
-  }
-
-  /** Gives the slots the share of the ring that this node leads: when a term ends, and at each poll. */
-  private void followShare() {
-    double fraction = 0;
-    for (ShardTasks each : allWork()) {
-      fraction += each.share();
-    }
-    if (fraction != share.fraction()) {
-      share = new TaskSlots.Share(fraction, clock.nanos());
-      slots.values().forEach(each -> each.setShare(share));
-    }
   }
 
   /** Lists tasks of a partition. Only the leader answers, because it knows which run and which have a function. */
@@ -194,10 +168,9 @@ public final class TaskDriver extends TermDriver<ShardTasks> {
         load.waiting(), load.lateMs());
   }
 
-  /** Measures the tasks of the shards that this node leads, and follows its share of the ring and its peers. */
+  /** Measures the tasks of the shards that this node leads, and tells its peers what it uses. */
   @Override
   public void afterPolls(Collection<Replica> open) {
-    followShare();
     peers.live = null;
     slots.values().forEach(TaskSlots::tellPeers);
     metrics.set(allWork().stream().map(each -> each.measure(routes.longestWaitMs()))
@@ -226,11 +199,6 @@ public final class TaskDriver extends TermDriver<ShardTasks> {
 
     Peers(PeerDirectory directory) {
       this.directory = directory;
-    }
-
-    @Override
-    public boolean takeClaims() {
-      return features.level() >= FeatureLevel.LEVEL_13;
     }
 
     @Override

@@ -9,9 +9,6 @@ import java.util.Map;
 
 /** The other data nodes, with which this node shares the limits of tasks. Thread: the event loop. */
 interface TaskPeers {
-  /** Returns whether the cluster's feature level lets nodes exchange claims. */
-  boolean takeClaims();
-
   BusId self();
 
   /** Returns the other nodes of the ring that are live. */

@@ -19,14 +19,13 @@ import java.util.function.Supplier;
  * Decides when the attempts of one name begin on this node, whose shards take turns. A queue is read only for slots
  * that it has been offered, so the tasks that wait stay on the disk.
  *
- * <p>The node gets its part of the cluster's limits by {@link SlotClaims}. Below feature level 13 its part is the share
- * of the ring that it leads. A read may take long, so an attempt takes its slot and its token only when it begins.
+ * <p>The node gets its part of the cluster's limits by {@link SlotClaims}. A read may take long, so an attempt takes
+ * its slot and its token only when it begins.
  *
  * <p>Thread: the event loop. A name without a limit for the cluster or a hold reads no clock.
  */
 final class TaskSlots {
   private static final int MAX_PAGE = 256;
-  private static final double ROUNDING = 1e-6; // three thirds of the ring are a little less than the whole
 
   private final Set<Taker> waiting = new LinkedHashSet<>();
   private final OwnerThread owner = new OwnerThread();
@@ -41,10 +40,8 @@ final class TaskSlots {
   private final SlotClaims claims;
   private final LastAttempts lastAttempts;
   private Future<Long> lastAttempt; // null until the name has a slow rate
-  private boolean byClaims; // and not by shares
   private TaskSetting setting; // the operator's, as last seen; null before the first
   private TaskSetting limits = TaskSetting.NONE;
-  private double share;
   private int size;
   private int offered; // to queues that are being read
   private int running;
@@ -58,19 +55,11 @@ final class TaskSlots {
   }
 
   /**
-   * The part of the ring that a node leads.
-   *
-   * @param fraction 0 to 1
-   * @param sinceNanos when the part last changed
-   */
-  record Share(double fraction, long sinceNanos) {}
-
-  /**
-   * Creates the slots. A share of the code's rate has earned tokens since the share last changed.
+   * Creates the slots.
    *
    * @param operators returns the operator's setting for the name, or null while it is not known
    */
-  TaskSlots(String name, TaskOptions options, Supplier<TaskSetting> operators, Share share, NodeClock clock,
+  TaskSlots(String name, TaskOptions options, Supplier<TaskSetting> operators, NodeClock clock,
       DueAlarm<TaskSlots> alarm, TaskMetrics metrics, TaskPeers peers, LastAttempts lastAttempts) {
     this.name = name;
     this.options = options;
@@ -78,35 +67,28 @@ final class TaskSlots {
     this.clock = clock;
     this.alarm = alarm;
     this.metrics = metrics;
-    this.bucket = new TokenBucket(share.sinceNanos());
+    long nowNanos = clock.nanos();
+    this.bucket = new TokenBucket(nowNanos);
     this.peers = peers;
     this.claims = new SlotClaims(name, peers, bucket, clock, this::offer);
     this.lastAttempts = lastAttempts;
-    this.byClaims = peers.takeClaims();
     this.setting = operators.get();
     this.limits = (setting == null ? TaskSetting.NONE : setting).over(options);
-    setShare(share);
-  }
-
-  void setShare(Share next) {
-    share = next.fraction();
-    resize(next.sinceNanos());
+    resize(nowNanos);
   }
 
   private void resize(long nowNanos) {
-    double part = byClaims ? 1 : share;
     boolean hadRate = bucket.capacity() > 0;
-    bucket.setRate(limits.rate() == 0 ? 0 : part * limits.rate() * 1_000 / limits.periodMs(), nowNanos);
-    if (byClaims && !hadRate) { // the peers and the last attempt tell what has been taken
+    bucket.setRate(limits.rate() == 0 ? 0 : limits.rate() * 1_000.0 / limits.periodMs(), nowNanos);
+    if (!hadRate) { // the peers and the last attempt tell what has been taken
       bucket.fillUp();
       claims.compareBuckets();
     }
-    size = limits.running() == 0 ? options.getMaxRunning()
-        : Math.min(options.getMaxRunning(), Math.max(1, (int) (part * limits.running() + ROUNDING)));
+    size = limits.running() == 0 ? options.getMaxRunning() : Math.min(options.getMaxRunning(), limits.running());
   }
 
   private boolean needsClaims() {
-    return byClaims && (limits.rate() > 0 || limits.running() > 0);
+    return limits.rate() > 0 || limits.running() > 0;
   }
 
   /** Takes a peer's report, and returns that of this node. */
@@ -149,7 +131,7 @@ final class TaskSlots {
       bucket.take(1);
       claims.attemptBegun();
     }
-    if (byClaims && limits.isSlow()) {
+    if (limits.isSlow()) {
       lastAttempts.write(name, clock.wallMs());
     }
     running++;
@@ -201,13 +183,12 @@ final class TaskSlots {
     TaskSetting latest = operators.get();
     if (latest == null) {
       return Restraint.UNKNOWN_SETTING;
-    } else if (!latest.equals(setting) || byClaims != peers.takeClaims()) {
-      byClaims = peers.takeClaims();
+    } else if (!latest.equals(setting)) {
       setting = latest;
       limits = latest.over(options);
       resize(clock.nanos());
     }
-    if (byClaims && limits.isSlow() && !knowsLastAttempt()) {
+    if (limits.isSlow() && !knowsLastAttempt()) {
       return Restraint.UNKNOWN_SETTING;
     } else if (limits.rate() > 0) {
       bucket.fill(clock.nanos());

@@ -75,7 +75,7 @@ public final class ClockLagProposer {
   public void poll(LedShard shard) {
     assert owner.isCurrent();
     int level = features.level();
-    if (level < FeatureLevel.ENTRY_KINDS || !shard.mayPropose() || proposing.isRunning(shard)) {
+    if (!shard.mayPropose() || proposing.isRunning(shard)) {
       return;
     }
     Long lagMs = shard.clockLagMs();

@@ -17,7 +17,6 @@ import io.borough.impl.message.RaftMessages.HeldResultRequest;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.probe.Probes;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RaftOptions;
@@ -202,10 +201,7 @@ public final class CommandBatcher {
   }
 
   private int sizeOf(EncodedCommand checked, WriteId id, int length) {
-    if (checked.setsCron()) {
-      Feature.SCHEDULES.require(features.level()); // so that the failure names it
-    }
-    Feature.requireForWrite(checked.level(), features.level());
+    FeatureLevel.requireForWrite(checked.level(), features.level());
     if (checked.level() > allowedLevel) {
       if (!clockAllows.test(checked.level())) {
         throw ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet");

@@ -8,7 +8,7 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.erasure.ErasureStep;
 import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.message.outbox.OutboxMessages.QueueName;
-import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.entry.CommandBatch;
 import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.entry.LogEntry;
@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * and pointers stay right. One thread; blocks on the disk.
  */
 public final class SeedEraser {
-  private static final int LEVEL = Feature.ERASURES.level();
+  private static final int LEVEL = FeatureLevel.LEVEL_11;
   private static final int ENTRY_COMMANDS = 64; // each may read a message of a mebibyte
 
   private final RocksStore store;

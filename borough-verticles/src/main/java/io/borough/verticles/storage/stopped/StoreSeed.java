@@ -10,7 +10,6 @@ import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.Arc;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.ExportInfo;
@@ -256,7 +255,7 @@ public final class StoreSeed implements AutoCloseable {
    */
   public void fit(Arc points) {
     if (!storedArc().isTrimmedTo(points)) {
-      trim(new Arc(points.first(), points.last(), arc().epoch() + 1, List.of(), List.of()), Feature.SPLITS.level());
+      trim(new Arc(points.first(), points.last(), arc().epoch() + 1, List.of(), List.of()), FeatureLevel.LEVEL_11);
     }
   }
 

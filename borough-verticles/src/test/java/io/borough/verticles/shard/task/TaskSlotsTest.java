@@ -26,7 +26,6 @@ class TaskSlotsTest {
   private final List<Runnable> events = new ArrayList<>();
   private final long seed = Seeds.forTest();
   private final Random random = new Random(seed);
-  private boolean hasLevel13 = true;
   private int messages;
   private int running;
   private int mostRunning;
@@ -37,10 +36,9 @@ class TaskSlotsTest {
     private int due;
     private boolean knowsMembers = true;
 
-    Node(int limit, double share) {
+    Node(int limit) {
       slots = new TaskSlots("mail", new TaskOptions().setClusterRunning(limit), () -> TaskSetting.NONE,
-          new TaskSlots.Share(share, 0), NodeClock.SYSTEM, new DueAlarm<>((ms, task) -> { }, 1), new TaskMetrics(),
-          this, null);
+          NodeClock.SYSTEM, new DueAlarm<>((ms, task) -> { }, 1), new TaskMetrics(), this, null);
     }
 
     void add(int tasks) {
@@ -62,11 +60,6 @@ class TaskSlotsTest {
         slots.giveBack(count);
         slots.await(this);
       });
-    }
-
-    @Override
-    public boolean takeClaims() {
-      return hasLevel13;
     }
 
     @Override
@@ -106,20 +99,6 @@ class TaskSlotsTest {
         assertThat(mostRunning).as("on %d nodes, with the seed %d", count, seed).isBetween(1, limit);
       }
     }
-  }
-
-  @Test
-  void nodesKeepToTheirSharesAndSendNothingUntilTheLevelRises() {
-    hasLevel13 = false;
-    start(3, 3);
-    runTasks();
-    assertThat(mostRunning).as("with the seed %d", seed).isBetween(1, 3);
-    assertThat(messages).isZero();
-
-    start(3, 1);
-    hasLevel13 = true;
-    runTasks();
-    assertThat(mostRunning).as("with the seed %d", seed).isOne();
   }
 
   @Test
@@ -164,7 +143,7 @@ class TaskSlotsTest {
     running = 0;
     mostRunning = 0;
     while (nodes.size() < count) {
-      Node node = new Node(limit, 1.0 / count);
+      Node node = new Node(limit);
       nodes.put(node.self, node);
     }
   }

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ClockLagProposerTest {
   private final FakeLedShard shard = new FakeLedShard();
-  private int level = FeatureLevel.NEWEST;
-  private final ClockLagProposer proposer = new ClockLagProposer(() -> level);
+  private final ClockLagProposer proposer = new ClockLagProposer(() -> FeatureLevel.NEWEST);
 
   @Test
   void theLogIsToldOnceWhatItDoesNotSay() {
@@ -72,9 +71,6 @@ class ClockLagProposerTest {
     proposer.poll(shard);
     shard.lagMs = 0L;
     shard.leads = false;
-    proposer.poll(shard);
-    shard.leads = true;
-    level = FeatureLevel.BASE;
     proposer.poll(shard);
     assertThat(shard.proposed).isEmpty();
   }

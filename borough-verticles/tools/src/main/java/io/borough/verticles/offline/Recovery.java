@@ -2,7 +2,6 @@ package io.borough.verticles.offline;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.task.TaskSettings;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -204,7 +203,7 @@ public final class Recovery {
       if (shard.isSystem()) {
         next = recovered(plan, ringIn(store), rows);
         next = redundancy == null ? next : next.withRedundancy(redundancy);
-        if (hasTaskSettings && Feature.TASK_SETTINGS.isAvailable(next.featureLevel())) {
+        if (hasTaskSettings) {
           next = next.withTaskSettings();
         }
         storeRing(store, next);

@@ -3,7 +3,6 @@ package io.borough.verticles.offline;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Environment;
 import io.borough.impl.client.task.TaskSettings;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -155,7 +154,7 @@ public final class Restore {
     String clusterId = Lineage.successorOf(backup.clusterId(), environment.uuid());
     Ring ring = new Ring(clusterName, clusterId, epoch + Recovery.LEAP, List.of(), rows, List.of())
         .withFeatureLevel(level, List.of(node)).withRedundancy(redundancy).withBackups(RingBackups.RESTORED);
-    return hasTaskSettings && Feature.TASK_SETTINGS.isAvailable(level) ? ring.withTaskSettings() : ring;
+    return hasTaskSettings ? ring.withTaskSettings() : ring;
   }
 
   private static RingShard rowOf(ShardId shard, long arcStart, UUID group, NodeId node) {

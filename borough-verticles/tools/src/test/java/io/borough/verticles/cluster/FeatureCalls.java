@@ -18,10 +18,7 @@ import io.borough.TypedPartition;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.RejectedException;
 import io.borough.error.UnavailableException;
-import io.borough.impl.topology.Feature;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.BackupInfo;
 import io.borough.info.ErasureInfo;
 import io.borough.info.PendingWork;
@@ -60,7 +57,6 @@ final class FeatureCalls {
   private final ForkedCluster cluster;
   private final Borough client;
   private List<String> previousNames = List.of();
-  private List<String> previousErrands = List.of();
   private int round;
 
   FeatureCalls(ForkedCluster cluster, Borough client) {
@@ -88,20 +84,17 @@ final class FeatureCalls {
     List<HttpApi> gateways = cluster.nodes().stream().filter(ForkedNode::isAlive).map(ForkedNode::api).toList();
     round++;
     List<String> names = IntStream.range(0, gateways.size()).mapToObj(writer -> round + "-" + writer).toList();
-    List<String> errands = await(client.ring()).featureLevel() >= FeatureLevel.MESSAGES ? names : List.of();
     for (int writer = 0; writer < gateways.size(); writer++) {
       write(gateways.get(writer), names.get(writer));
     }
-    for (int writer = 0; writer < errands.size(); writer++) {
-      runErrands(gateways.get(writer), errands.get(writer));
+    for (int writer = 0; writer < names.size(); writer++) {
+      runErrands(gateways.get(writer), names.get(writer));
     }
     for (HttpApi gateway : gateways) {
       Stream.concat(previousNames.stream(), names.stream()).forEach(name -> assertShown(gateway, name));
-      Stream.concat(previousErrands.stream(), errands.stream()).forEach(name -> assertErrandsShown(gateway, name));
+      Stream.concat(previousNames.stream(), names.stream()).forEach(name -> assertErrandsShown(gateway, name));
     }
-    if (Feature.PENDING_WORK.isAvailable(await(client.ring()).featureLevel())) {
-      sweep(names);
-    }
+    sweep(names);
     streamThroughAService();
     exchange();
     putAll();
@@ -113,7 +106,6 @@ final class FeatureCalls {
     sendInOrder();
     upload();
     previousNames = names;
-    previousErrands = errands;
   }
 
   /** Backs up the log of a cluster that has that option, and returns the time that can be restored. */
@@ -204,13 +196,11 @@ final class FeatureCalls {
     String name = "errands/streamed-" + round;
     await(new ListStream<>(List.of("a", "b", "c"), null).pipeTo(client.sink(Errands.class, name, Errands::note)));
     assertThat(await(client.partition(name).get(Buffer.buffer("c")))).isNotNull();
-    if (await(client.ring()).featureLevel() >= FeatureLevel.LEVEL_13) {
-      patiently().ignoreExceptionsInstanceOf(UnavailableException.class).untilAsserted(() -> {
-        ReadStream<Buffer> keys = await(client.service(Errands.class, name, PATIENT).keys());
-        String all = await(keys.collect(Collectors.mapping(Buffer::toString, Collectors.joining())));
-        assertThat(all).isEqualTo("abc");
-      });
-    }
+    patiently().ignoreExceptionsInstanceOf(UnavailableException.class).untilAsserted(() -> {
+      ReadStream<Buffer> keys = await(client.service(Errands.class, name, PATIENT).keys());
+      String all = await(keys.collect(Collectors.mapping(Buffer::toString, Collectors.joining())));
+      assertThat(all).isEqualTo("abc");
+    });
   }
 
   /** The request has a further field at its end, which an earlier leader skips. */
@@ -236,74 +226,48 @@ final class FeatureCalls {
     assertThat(await(typed.getMany(List.of("key a", "key b")))).containsExactly("a", "b");
   }
 
-  /** Begins an erasure, which a cluster below its level refuses. Its purge may take a minute, and is not awaited. */
+  /** Begins an erasure. Its purge may take a minute, and is not awaited. */
   private void erase() {
     Partition partition = client.partition("erased-" + round);
     Buffer key = Buffer.buffer("k");
     await(partition.put(key, key));
-    boolean available = Feature.ERASURES.isAvailable(await(client.ring()).featureLevel());
-    try {
-      long revision = await(client.admin().startErasure(partition.name()));
-      assertThat(await(partition.get(key))).isNull();
-      assertThat(await(client.admin().erasures(partition.name()))).map(ErasureInfo::revision).containsExactly(revision);
-    } catch (RejectedException e) {
-      assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
-      assertThat(await(partition.get(key))).isEqualTo(key);
-    }
+    long revision = await(client.admin().startErasure(partition.name()));
+    assertThat(await(partition.get(key))).isNull();
+    assertThat(await(client.admin().erasures(partition.name()))).map(ErasureInfo::revision).containsExactly(revision);
   }
 
-  /** Sets a timer by cron, which a cluster below its level refuses. */
+  /** Sets a timer by cron. */
   private void schedule() {
     Partition partition = client.partition("counter/cron-" + round);
     Cron cron = Cron.parse("0 0 29 2 *", "Europe/Berlin");
-    boolean available = Feature.SCHEDULES.isAvailable(await(client.ring()).featureLevel());
-    try {
-      await(partition.setCron("leap", cron, null));
-      assertThat(await(partition.timers(null, 9))).map(Timer::cron).containsExactly(cron);
-      assertThat(await(client.admin().schedules(partition.name(), null, 9))).map(ScheduleInfo::name).contains("leap");
-    } catch (RejectedException e) {
-      assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
-      assertThat(await(partition.timers(null, 9))).isEmpty();
-    }
+    await(partition.setCron("leap", cron, null));
+    assertThat(await(partition.timers(null, 9))).map(Timer::cron).containsExactly(cron);
+    assertThat(await(client.admin().schedules(partition.name(), null, 9))).map(ScheduleInfo::name).contains("leap");
   }
 
   private void callAsSomebody() {
-    boolean available = Feature.PRINCIPALS.isAvailable(await(client.ring()).featureLevel());
     RequestOptions options = new RequestOptions(PATIENT).setRequestId("mine-" + round);
-    try {
-      await(client.request("counter/ada", Payload.of("next"), options.setPrincipal(Principal.of("ada"))));
-    } catch (RejectedException e) {
-      assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
-      return;
-    }
+    await(client.request("counter/ada", Payload.of("next"), options.setPrincipal(Principal.of("ada"))));
     Future<Payload> other =
         client.request("counter/ada", Payload.of("next"), options.setPrincipal(Principal.of("eve")));
     assertThat(await(other.map("replayed").otherwise(Throwable::getMessage))).contains("had the same id");
   }
 
-  /** Sends a stream with an idle timeout, which a cluster below its level refuses. The actor reads nothing of it. */
+  /** Sends a stream with an idle timeout. The actor reads nothing of it. */
   private void upload() {
-    boolean available = Feature.IDLE_TIMEOUTS.isAvailable(await(client.ring()).featureLevel());
     Payload payload = Payload.of("next").stream("body", new SilentSource());
     try {
       await(client.request("counter/upload", payload, new RequestOptions(PATIENT).setIdleTimeoutMs(60_000)));
-    } catch (RejectedException e) {
-      assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
     } catch (BoroughException e) { // a stream that has begun does not follow an election
       assertThat(e.code()).as(e.toString()).isIn(ErrorCode.LEADERSHIP_LOST, ErrorCode.STREAM_RESET);
     }
     assertThat(await(payload.sent("body").map("read").otherwise("released"))).isEqualTo("released");
   }
 
-  /** Limits the errands' tasks, which a cluster below its level refuses. The next round runs under this limit. */
+  /** Limits the errands' tasks. The next round runs under this limit. */
   private void limitTasks() {
-    boolean available = Feature.TASK_SETTINGS.isAvailable(await(client.ring()).featureLevel());
-    try {
-      await(client.admin().limitRunningTasks("errand", round));
-      assertThat(await(client.admin().taskLimits())).map(each -> each.inForce().running()).containsExactly(round);
-    } catch (RejectedException e) {
-      assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
-    }
+    await(client.admin().limitRunningTasks("errand", round));
+    assertThat(await(client.admin().taskLimits())).map(each -> each.inForce().running()).containsExactly(round);
   }
 
   private static ConditionFactory patiently() {

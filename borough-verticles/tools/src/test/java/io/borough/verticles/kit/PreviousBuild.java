@@ -21,10 +21,7 @@ public enum PreviousBuild {
   RELEASE("987cc1bb", "borough.previousBuild"),
 
   /** The release 13.1, the last with feature level 13, whose nodes and clients this build refuses. */
-  RELEASE_13_1("95a22771", "borough.buildOfRelease131"),
-
-  /** The first release of feature level 13, which has no named workflows, exchanges or growing windows. */
-  LEVEL_13("3d3bd62e", "borough.buildOfLevel13");
+  RELEASE_13_1("95a22771", "borough.buildOfRelease131");
 
   private static final Path DISTRIBUTION = Path.of("borough-verticles", "target", "borough");
   private static final List<String> EXAMPLES_AND_DEPENDENTS =

@@ -16,7 +16,6 @@ import io.borough.impl.message.backup.BackupMessages.BackupStateRequest;
 import io.borough.impl.message.backup.BackupMessages.MomentMade;
 import io.borough.impl.message.backup.BackupMessages.MomentRequest;
 import io.borough.impl.message.backup.BackupMessages.ResumeRequest;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingMoments;
 import io.borough.impl.wire.WireMessage;
@@ -83,7 +82,7 @@ public final class BackupClient {
   }
 
   Future<Instant> backupLog() {
-    return patient().<MomentMade>call(Feature.MOMENTS, new MomentRequest(), RetryPolicy.WRITE)
+    return patient().<MomentMade>call(new MomentRequest(), RetryPolicy.WRITE)
         .map(made -> Instant.ofEpochMilli(made.timeMs()));
   }
 
@@ -125,15 +124,8 @@ public final class BackupClient {
   }
 
   private <R extends WireMessage> Future<R> call(WireMessage request, RetryPolicy kind) {
-    return call(Feature.BACKUPS, request, kind);
-  }
-
-  private <R extends WireMessage> Future<R> call(Feature feature, WireMessage request, RetryPolicy kind) {
     try {
       ClientState.Parts parts = state.parts();
-      if (parts.routes().ring() != null) {
-        feature.require(parts.routes().featureLevel());
-      }
       return parts.router().callCoordinator(request, kind, timeoutMs);
     } catch (BoroughException e) {
       return state.failed(e);

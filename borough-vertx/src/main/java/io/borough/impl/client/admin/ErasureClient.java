@@ -20,7 +20,6 @@ import io.borough.impl.message.erasure.ErasureMessages.ErasureList;
 import io.borough.impl.message.erasure.ErasureMessages.ErasuresRequest;
 import io.borough.impl.topology.Activity;
 import io.borough.impl.topology.Arc;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Job;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.ShardId;
@@ -154,7 +153,6 @@ public final class ErasureClient {
   }
 
   private ErasuresRequest request(ShardId shard, String partition, long revision, boolean drops, long from) {
-    Feature.ERASURES.require(state.parts().routes().featureLevel()); // the ring may have arrived since the call began
     return new ErasuresRequest(shard, partition, revision, drops, from);
   }
 
@@ -178,9 +176,6 @@ public final class ErasureClient {
 
   private <T> Future<T> guarded(Supplier<Future<T>> call) {
     try {
-      if (state.parts().routes().ring() != null) {
-        Feature.ERASURES.require(state.parts().routes().featureLevel());
-      }
       return call.get();
     } catch (BoroughException e) {
       return state.failed(e);

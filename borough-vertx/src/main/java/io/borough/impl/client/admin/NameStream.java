@@ -11,7 +11,6 @@ import io.borough.impl.client.sweep.ShardWalk.Position;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -48,11 +47,9 @@ public final class NameStream extends PullStream<String, ReadStream<String>> {
    */
   static Future<Page<String, String>> page(ClientState node, String prefix, Position<String> from, int limit,
       long searchMs, long timeoutMs) {
-    return ShardWalk.ask(node, from.point(), (shard, busId) -> {
-      // An earlier version does not know the message.
-      Feature.PARTITION_LISTS.require(node.parts().routes().featureLevel());
-      return new PartitionsRequest(shard, from.point(), from.after(), prefix, limit, searchMs);
-    }, RetryPolicy.READ, timeoutMs, (PartitionsPage page) -> Page.upTo(page.last(), page.names(), page.end()));
+    return ShardWalk.ask(node, from.point(), (shard, _) ->
+        new PartitionsRequest(shard, from.point(), from.after(), prefix, limit, searchMs),
+        RetryPolicy.READ, timeoutMs, (PartitionsPage page) -> Page.upTo(page.last(), page.names(), page.end()));
   }
 
   /**

@@ -13,7 +13,6 @@ import io.borough.impl.client.sweep.ShardWalk.Page;
 import io.borough.impl.client.sweep.ShardWalk.Position;
 import io.borough.impl.message.outbox.OutboxListMessages.OutboxesPage;
 import io.borough.impl.message.outbox.OutboxListMessages.OutboxesRequest;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
@@ -31,11 +30,10 @@ public final class OutboxSearch {
       return node.failed(bad);
     }
     Deadline deadline = Deadline.after(node.ticker(), timeoutMs);
-    ShardWalk.Pages<String, OutboxSummary> pages = (from, most) -> ShardWalk.ask(node, from.point(), (shard, busId) -> {
-      Feature.MESSAGES.require(node.parts().routes().featureLevel()); // an earlier version does not know the message
-      return new OutboxesRequest(shard, from.point(), from.after(), prefix, all, node.clock().wallMs(), most,
-          node.parts().routes().longestWaitMs());
-    }, RetryPolicy.READ, deadline.remainingMs(), OutboxSearch::pageOf);
+    ShardWalk.Pages<String, OutboxSummary> pages = (from, most) -> ShardWalk.ask(node, from.point(), (shard, _) ->
+        new OutboxesRequest(shard, from.point(), from.after(), prefix, all, node.clock().wallMs(), most,
+            node.parts().routes().longestWaitMs()),
+        RetryPolicy.READ, deadline.remainingMs(), OutboxSearch::pageOf);
     try {
       ClientState.Parts parts = node.parts();
       return new ShardWalk<>(Position.after(after == null ? null : SizeLimits.name(after)), pages)

@@ -20,7 +20,6 @@ import io.borough.impl.message.timer.ScheduleMessages.CronTimer;
 import io.borough.impl.message.timer.ScheduleMessages.SchedulesPage;
 import io.borough.impl.message.timer.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.timer.ScheduleMessages.TimerPlace;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.PartitionHash;
@@ -97,10 +96,9 @@ public final class ScheduleClient {
   }
 
   private Future<Page<TimerPlace, CronTimer>> page(Position<TimerPlace> from, String prefix, int limit) {
-    return ShardWalk.ask(state, from.point(), (shard, busId) -> {
-      Feature.SCHEDULES.require(state.parts().routes().featureLevel());
-      return new SchedulesRequest(shard, from.point(), from.after(), prefix, limit);
-    }, RetryPolicy.LONG_READ, timeoutMs, (SchedulesPage page) ->
+    return ShardWalk.ask(state, from.point(), (shard, _) ->
+        new SchedulesRequest(shard, from.point(), from.after(), prefix, limit),
+        RetryPolicy.LONG_READ, timeoutMs, (SchedulesPage page) ->
         new Page<>(page.timers(), page.last() == null ? null : behind(page.last()), page.end()));
   }
 

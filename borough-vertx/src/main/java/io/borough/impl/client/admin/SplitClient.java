@@ -9,7 +9,6 @@ import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.message.RingMessages.GetNewerRing;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.SplitMessages.SplitRequest;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.RingSplit;
@@ -39,9 +38,6 @@ public final class SplitClient {
       ClientState.Parts parts = state.parts();
       if (shard < 0) {
         throw ErrorCode.NOT_FOUND.failure("the ring has no shard " + shard);
-      }
-      if (parts.routes().ring() != null) {
-        Feature.SPLITS.require(parts.routes().featureLevel());
       }
       SplitRequest request = new SplitRequest(ShardId.of(shard), state.ticker().environment().uuid());
       Promise<Integer> ended = CallerContext.promise(parts.vertx());

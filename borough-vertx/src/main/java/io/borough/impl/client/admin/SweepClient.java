@@ -20,11 +20,9 @@ import io.borough.impl.client.sweep.StoredVersion;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.HandlerMessages.MigrateReply;
 import io.borough.impl.message.HandlerMessages.MigrateRequest;
-import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.PendingMessages.PendingCount;
 import io.borough.impl.message.PendingMessages.PendingPage;
 import io.borough.impl.message.PendingMessages.PendingRequest;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.PartitionHash;
@@ -105,15 +103,9 @@ public final class SweepClient {
   /** Reads a page. That can take long, because the store may pass over millions of removed messages. */
   private Future<Page<Buffer, PendingCount>> page(ClientState.Parts parts, Position<Buffer> from, String pattern,
       List<String> patterns, long timeoutMs) {
-    return ShardWalk.ask(state, from.point(), (shard, busId) -> {
-      // A starting node counts pending work before the cluster's feature level has risen. The count stores nothing,
-      // so it is enough that the leader which receives the message knows it.
-      NodeAnnouncement leader = parts.membership().byBusId(busId);
-      if (leader == null || !Feature.PENDING_WORK.isAvailable(leader.node().featureLevel())) {
-        Feature.PENDING_WORK.require(parts.routes().featureLevel());
-      }
-      return new PendingRequest(shard, from.point(), from.after(), pattern, patterns);
-    }, RetryPolicy.LONG_READ, timeoutMs, (PendingPage page) ->
+    return ShardWalk.ask(state, from.point(), (shard, _) ->
+        new PendingRequest(shard, from.point(), from.after(), pattern, patterns),
+        RetryPolicy.LONG_READ, timeoutMs, (PendingPage page) ->
         new Page<>(page.counts(), page.next() == null ? null : new Position<>(from.point(), page.next()), page.end()));
   }
 
@@ -161,9 +153,6 @@ public final class SweepClient {
   }
 
   private Future<Step> visit(String pattern, PartitionSearch.Found found, SweepOptions options, Deadline deadline) {
-    if (!options.isCountOnly()) {
-      Feature.VERSIONS.require(state.parts().routes().featureLevel());
-    }
     PacedVisits visits = new PacedVisits(ofActors(pattern, found.names()),
         name -> options.isCountOnly() ? storedVersion(name, deadline) : migratedVersion(name, deadline),
         options.getRate(), Deadline.after(state.ticker(), Math.min(STEP_MS, deadline.remainingMs() / 2)), state::pause);

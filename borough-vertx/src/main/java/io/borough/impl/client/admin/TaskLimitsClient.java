@@ -15,7 +15,6 @@ import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.task.TaskMessages.NameLoad;
 import io.borough.impl.message.task.TaskMessages.NameLoads;
 import io.borough.impl.message.task.TaskMessages.NameLoadsRequest;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -70,7 +69,6 @@ public final class TaskLimitsClient {
 
   Future<List<TaskLimits>> list() {
     try {
-      Feature.TASK_SETTINGS.require(state.parts().routes().featureLevel());
       return settings().compose(settings -> {
         List<Future<NameLoads>> asked = List.copyOf(askNodes(false).values());
         return ended(Future.join(asked)).map(all -> listOf(settings, asked));
@@ -130,7 +128,6 @@ public final class TaskLimitsClient {
       return invalid("\"" + name + "\" cannot be the name of a task");
     }
     try {
-      Feature.TASK_SETTINGS.require(state.parts().routes().featureLevel());
       return settings()
           .compose(settings -> settings.byName().containsKey(name) ? Future.<Void>succeededFuture() : find(name))
           .compose(known -> noteInRing())

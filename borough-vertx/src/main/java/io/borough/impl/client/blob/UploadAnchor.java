@@ -8,7 +8,6 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.write.BatchClient;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -19,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Keeps the parts of one upload in their partition for as long as their writer lives. The anchor is an entry under the
  * parts' common prefix, which the writer renews. When it expires, the shard removes it together with the parts,
- * whatever has become of the writer. Below the level of {@link Feature#ANCHORS} there is no anchor.
+ * whatever has become of the writer.
  *
  * <p>Thread: any.
  */
@@ -55,19 +54,14 @@ public final class UploadAnchor {
     this.ttlMs = timeoutMs + slackMs;
   }
 
-  /** Writes the anchor and renews it until {@link #stop}. Succeeds without an anchor where the shard has none yet. */
+  /** Writes the anchor and renews it until {@link #stop}. */
   Future<Long> acquire() {
-    if (!Feature.ANCHORS.isAvailable(partition.featureLevel())) {
-      return Future.succeededFuture();
-    }
     return new BatchClient(partition).putAnchor(prefix, ttlMs).write()
         .map(revision -> {
           acquired = true;
           renewLater();
           return revision;
-        })
-        .recover(cause -> Failures.of(cause).code() == ErrorCode.UNSUPPORTED // the leader's ring is a moment behind
-            ? Future.succeededFuture() : Future.failedFuture(cause));
+        });
   }
 
   /** Completes when the anchor has ended before {@link #stop}, with {@code STOPPED} if this node's stop is why. */

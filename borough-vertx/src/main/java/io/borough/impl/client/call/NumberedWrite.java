@@ -9,13 +9,10 @@ import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.command.Command;
-import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.Feature;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
@@ -126,10 +123,6 @@ public final class NumberedWrite implements WriteBundle.Write {
             return Future.succeededFuture(UploadPace.revisionOf(answer.result().reply(), pace));
           }
           ErrorCode code = Failures.of(answer.cause()).code();
-          if (code == ErrorCode.INVALID_ARGUMENT && node.parts().routes().featureLevel() == FeatureLevel.BASE) {
-            // A leader that knows no feature levels takes a newer kind of change for a malformed one.
-            Feature.requireForWrite(EncodedCommand.checked(command).level(), FeatureLevel.BASE);
-          }
           if (code != ErrorCode.SESSION_EXPIRED || session >= MAX_SESSIONS) {
             return Future.failedFuture(answer.cause());
           }

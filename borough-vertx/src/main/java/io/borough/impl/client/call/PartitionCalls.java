@@ -36,7 +36,6 @@ import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ClusterIds;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
@@ -162,21 +161,16 @@ public final class PartitionCalls {
     return node.parts().routes().longestWaitMs();
   }
 
-  /** Returns the cluster's feature level. */
-  public int featureLevel() {
-    return node.parts().routes().featureLevel();
-  }
-
   /** See {@link ClusterIds#foundingLevelOf}. */
   public int foundingLevel() {
     Ring ring = node.parts().routes().ring();
     return ring == null ? FeatureLevel.BASE : ClusterIds.foundingLevelOf(ring.clusterId());
   }
 
-  /** Returns the cluster's id if its work has {@linkplain Cause causes}; null without a ring, or below level 12. */
+  /** Returns the cluster's id, from which {@linkplain Cause causes} follow; null without a ring. */
   public String clusterWithCauses() {
     Ring ring = node.parts().routes().ring();
-    return ring == null || ring.featureLevel() < FeatureLevel.LEVEL_12 ? null : ring.clusterId();
+    return ring == null ? null : ring.clusterId();
   }
 
   /** Returns the number of the partition's shard in the ring that this node knows, or -1 without a ring. */
@@ -297,10 +291,7 @@ public final class PartitionCalls {
 
   /** Returns the pages of an export that is not open yet, with at most so many items each. */
   public ScanPages exportPages(int pageEntries) {
-    return pages(new ScanOptions(), false).openedBy(shard -> {
-      Feature.EXPORTS.require(featureLevel()); // an earlier version does not know the message
-      return new ExportOpen(shard, name, pageEntries, true);
-    });
+    return pages(new ScanOptions(), false).openedBy(shard -> new ExportOpen(shard, name, pageEntries, true));
   }
 
   /** Sends a {@link ClockLagRequest}. Fails with {@code FORMAT_TOO_NEW} if the leader is of an earlier version. */
@@ -339,16 +330,12 @@ public final class PartitionCalls {
   /**
    * Reads a page of a listing from the shard's leader.
    *
-   * @param since the feature with which nodes know the request
    * @param badAfter the failure of an invalid place to begin at, or null
    */
-  public <R extends WireMessage> Future<R> list(Feature since, BoroughException badAfter, int limit,
+  public <R extends WireMessage> Future<R> list(BoroughException badAfter, int limit,
       Function<ShardId, WireMessage> request) {
     BoroughException bad = badAfter != null ? badAfter : SizeLimits.ofLimit(limit);
-    return bad != null ? failed(bad) : call((shard, busId) -> {
-      since.require(featureLevel());
-      return request.apply(shard);
-    }, RetryPolicy.READ);
+    return bad != null ? failed(bad) : call((shard, _) -> request.apply(shard), RetryPolicy.READ);
   }
 
   /** Sends the message that {@code request} creates to the shard's leader. */

@@ -7,7 +7,6 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.message.RaftMessages.BundleRequest;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
@@ -57,9 +56,7 @@ final class WriteBundles {
   /** Sends a write that has no conditions, now or at the end of the tick. Completes with its revision. */
   Future<Long> send(WriteBundle.Write write) {
     Context context = Vertx.currentContext();
-    Ring known = router.routes().ring();
-    if (known == null || known.featureLevel() < FeatureLevel.LEVEL_14 || !isEventLoop(context)
-        || write.command().length > MAX_COMMAND_BYTES) {
+    if (router.routes().ring() == null || !isEventLoop(context) || write.command().length > MAX_COMMAND_BYTES) {
       return write.send();
     }
     Tick tick = ticks.get(Contexts.eventLoop(context));

@@ -10,7 +10,6 @@ import io.borough.impl.command.TaskChange;
 import io.borough.impl.message.task.TaskMessages.ListedTask;
 import io.borough.impl.message.task.TaskMessages.TasksPage;
 import io.borough.impl.message.task.TaskMessages.TasksRequest;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
@@ -94,7 +93,7 @@ public final class ImportDifference {
   }
 
   private Future<Void> readTasks() {
-    return partition.<TasksPage>list(Feature.MESSAGES, null, SizeLimits.MAX_LISTED,
+    return partition.<TasksPage>list(null, SizeLimits.MAX_LISTED,
         shard -> new TasksRequest(shard, partition.name(), lastTask, SizeLimits.MAX_LISTED)).map(page -> {
           for (ListedTask listed : page.tasks()) {
             lastTask = listed.task().key();

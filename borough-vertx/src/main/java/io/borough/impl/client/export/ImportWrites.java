@@ -17,7 +17,6 @@ import io.borough.impl.command.EncodedMutations;
 import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.RangeCondition;
 import io.borough.impl.message.ExportItem;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -98,7 +97,6 @@ final class ImportWrites {
    * @param permit runs before a timer is set from its stored bytes, and throws to refuse it
    */
   Future<Void> exact(Runnable permit) {
-    Feature.EXACT_EXPORTS.require(partition.featureLevel());
     this.permit = permit;
     return unchanged != null ? Future.succeededFuture() : ImportGuard.ofAllEntries(partition, context).map(noted -> {
       guard = noted;

@@ -14,7 +14,6 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.client.feed.FeedRun.Beginning;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.text.EscapingLog;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireFormatException;
@@ -134,7 +133,6 @@ public abstract class FeedStream<T, S extends ReadStream<T>> extends PullStream<
     begunNanos = node.messenger().ticker().nanos();
     try {
       node.ensureOpen();
-      Feature.FEEDS.require(ring.featureLevel());
       run = new FeedRun(node, context, request, ring, beginning, this::changed);
     } catch (BoroughException e) {
       ended(e, Beginning.OVER);

@@ -18,7 +18,6 @@ import io.borough.impl.message.outbox.OutboxListMessages.OutboxPage;
 import io.borough.impl.message.outbox.OutboxListMessages.OutboxPlace;
 import io.borough.impl.message.outbox.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.outbox.OutboxMessages.DeliveryFailure;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +35,7 @@ public final class OutboxClient {
     OutboxPlace place = after == null ? null : OutboxPlace.ofCursor(after);
     BoroughException bad = after != null && place == null
         ? ErrorCode.INVALID_ARGUMENT.failure("after: not the cursor of a message") : null;
-    return partition.<OutboxPage>list(Feature.MESSAGES, bad, limit,
+    return partition.<OutboxPage>list(bad, limit,
             shard -> new OutboxRequest(shard, partition.name(), place, limit))
         .map(page -> new Listing<>(page.messages().stream().map(this::shown).toList(), page.more()));
   }
@@ -56,7 +55,7 @@ public final class OutboxClient {
 
   public Future<List<DeadLetter>> deadLetters(long after, int limit) {
     BoroughException bad = after < 0 ? ErrorCode.INVALID_ARGUMENT.failure("after: " + after + " is negative") : null;
-    return partition.<DeadLettersPage>list(Feature.MESSAGES, bad, limit,
+    return partition.<DeadLettersPage>list(bad, limit,
             shard -> new DeadLettersRequest(shard, partition.name(), after, limit))
         .map(page -> new Listing<>(page.letters().stream().map(this::shown).toList(), page.more()));
   }

@@ -44,7 +44,6 @@ import io.borough.impl.client.write.BatchClient;
 import io.borough.impl.client.write.TransactionRun;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.topology.Feature;
 import io.borough.info.BlobInfo;
 import io.borough.info.ExportInfo;
 import io.borough.info.PartitionInfo;
@@ -154,10 +153,7 @@ public final class PartitionClient implements Partition {
 
   @Override
   public Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream, Duration ttl) {
-    return upload(key, stream, SizeLimits.ofTtl(ttl), blob -> {
-      Feature.EXPIRING_BLOBS.require(calls.featureLevel());
-      return blob.put(stream, ttl);
-    });
+    return upload(key, stream, SizeLimits.ofTtl(ttl), blob -> blob.put(stream, ttl));
   }
 
   @Override
@@ -183,12 +179,8 @@ public final class PartitionClient implements Partition {
    * @return the blob's revision
    */
   public Future<Long> putBlobIf(Buffer key, ReadStream<Buffer> stream, Duration ttl, LongPredicate accepted) {
-    return upload(key, stream, ttl == null ? null : SizeLimits.ofTtl(ttl), blob -> {
-      if (ttl != null) {
-        Feature.EXPIRING_BLOBS.require(calls.featureLevel());
-      }
-      return blob.onlyIf(accepted).put(stream, ttl).map(length -> blob.revision());
-    });
+    return upload(key, stream, ttl == null ? null : SizeLimits.ofTtl(ttl),
+        blob -> blob.onlyIf(accepted).put(stream, ttl).map(length -> blob.revision()));
   }
 
   private Future<Long> upload(Buffer key, ReadStream<Buffer> stream, BoroughException badTtl,

@@ -12,7 +12,6 @@ import io.borough.impl.client.write.BatchClient;
 import io.borough.impl.intercept.StoredTrace;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.message.timer.TimerMessages.TimersRequest;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -63,7 +62,7 @@ final class TimerClient {
   /** Reads a page, which ends at its limit or at its bound in bytes, and does not say whether more follow. */
   private Future<List<Timer>> page(String after, int limit) {
     Buffer from = after == null ? Buffer.buffer() : Buffer.buffer(after);
-    return partition.<ScanPage>list(Feature.TIMER_LISTS, after == null ? null : StoredTimer.refusalOf(after), limit,
+    return partition.<ScanPage>list(after == null ? null : StoredTimer.refusalOf(after), limit,
             shard -> new TimersRequest(shard, partition.name(), from, limit))
         .map(page -> page.entries().stream()
             .map(entry -> StoredTimer.of(entry.value()).toListed(entry.key(), entry.expiresMs())).toList());

@@ -20,7 +20,6 @@ import io.borough.impl.stream.InboundStream;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.Feature;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -32,7 +31,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -111,13 +109,6 @@ public final class PayloadStreams {
       headers.add(new PayloadHeader(BusTypes.RECORD, record.getClass().getName())); // its JSON does not name it
     }
     return new PayloadParts(body.kind(), body.typeName(), body.bytes(), headers, List.of());
-  }
-
-  /** Throws {@code UNSUPPORTED} when a node of a cluster of this level would take a body for plain bytes. */
-  public static void requireReadable(PayloadParts parts, IntSupplier featureLevel) {
-    if (parts.kind() == BodyCodec.KIND_TYPED && parts.typeName().startsWith(BusTypes.PREFIX)) {
-      Feature.BUS_VALUES.require(featureLevel.getAsInt());
-    }
   }
 
   private BodyCodec.Encoded encoded(Object body) {

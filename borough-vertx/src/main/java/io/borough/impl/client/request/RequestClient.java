@@ -2,7 +2,6 @@ package io.borough.impl.client.request;
 
 import io.borough.Payload;
 import io.borough.Principal;
-import io.borough.ServiceActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -10,7 +9,6 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
-import io.borough.impl.codec.BusTypes;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -28,8 +26,6 @@ import io.borough.impl.stream.RepeatableStream;
 import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.Feature;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.RequestOptions;
@@ -223,20 +219,10 @@ public final class RequestClient {
     }
 
     WireMessage attempt(ShardId shard, BusId busId) {
-      if (principal != null) { // a node of an earlier version would run the request for nobody
-        Feature.PRINCIPALS.require(router.routes().featureLevel());
-      }
-      if (moves) { // a node of an earlier version would keep to the first deadline
-        Feature.IDLE_TIMEOUTS.require(router.routes().featureLevel());
-      }
-      RunPlace place = placeAt(router.routes().featureLevel());
+      RunPlace place = place();
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
       PayloadParts parts = encoded == null ? streams.encode(payload) : encoded;
-      PayloadStreams.requireReadable(parts, router.routes()::featureLevel);
-      if (payload.headers().contains(BusTypes.CALL) && payload.headers().contains(ServiceActor.METHOD)) {
-        Feature.BUS_VALUES.require(router.routes().featureLevel()); // an earlier version has no named arguments
-      }
       if (offered != null) {
         parts = streams.add(offered.offerTo(busId, idle), parts);
       }
@@ -248,12 +234,8 @@ public final class RequestClient {
     }
 
     /** Returns the next attempt's place. A first attempt has no other one to wait for. */
-    private RunPlace placeAt(int level) {
-      if (level < FeatureLevel.LEVEL_13) {
-        return null;
-      }
-      boolean mayWait = receiver != null && level >= FeatureLevel.LEVEL_14;
-      return RunPlace.SEQUENTIAL.equals(repeat) && !mayWait ? RunPlace.UNORDERED : repeat;
+    private RunPlace place() {
+      return RunPlace.SEQUENTIAL.equals(repeat) && receiver == null ? RunPlace.UNORDERED : repeat;
     }
 
     /** Decodes the reply. A reply that cannot be decoded still has streams, which are abandoned. */

@@ -17,7 +17,6 @@ import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
@@ -202,7 +201,7 @@ public final class ScanPages implements PageSource {
   @Override
   public void standBy() {
     try {
-      if (!closed && busId != null && router.get().routes().featureLevel() >= FeatureLevel.LEVEL_13) {
+      if (!closed && busId != null) {
         messenger.get().send(busId, new ScanClose(scanId, true));
       }
     } catch (BoroughException e) {

@@ -10,7 +10,6 @@ import io.borough.impl.message.task.TaskMessages.ListedTask;
 import io.borough.impl.message.task.TaskMessages.StoredTask;
 import io.borough.impl.message.task.TaskMessages.TasksPage;
 import io.borough.impl.message.task.TaskMessages.TasksRequest;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +30,7 @@ public final class TaskClient {
 
   /** Lists the tasks whose keys follow {@code after}, or the first ones when it is null. */
   public Future<List<TaskInfo>> list(String after, int limit) {
-    return partition.<TasksPage>list(Feature.MESSAGES, after == null ? null : TaskRules.refusalOfKey(after), limit,
+    return partition.<TasksPage>list(after == null ? null : TaskRules.refusalOfKey(after), limit,
             shard -> new TasksRequest(shard, partition.name(), after, limit))
         .map(page -> new Listing<>(page.tasks().stream().map(this::infoOf).toList(), page.more()));
   }

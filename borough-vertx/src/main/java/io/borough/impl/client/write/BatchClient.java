@@ -8,7 +8,6 @@ import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.call.PartitionCalls;
-import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.client.timer.StoredTimer.CronText;
@@ -99,7 +98,6 @@ public final class BatchClient implements WriteBatch {
   }
 
   private void addTimer(String id, StoredTimer given, long atMs) {
-    PayloadStreams.requireReadable(given.payload(), partition::featureLevel);
     StoredTimer timer = given.onBehalfOf(principal);
     Buffer counted = timer.toBuffer();
     Buffer stored = ++timers > StoredTimer.MAX_ORIGINS ? counted

@@ -17,7 +17,6 @@ import io.borough.impl.client.scan.ScanList;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.RangeCondition;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -93,11 +92,6 @@ public final class TransactionClient implements Transaction {
   private Future<List<Entry>> readList(ScanOptions options) {
     if (over || options == null) {
       return over ? isOver() : partition.failed(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
-    }
-    try {
-      Feature.TRANSACTION_LISTS.require(partition.featureLevel()); // an earlier version takes the range for a key
-    } catch (BoroughException e) {
-      return partition.failed(e);
     }
     int limit = ScanList.limit(options.getLimit());
     ScanOptions asked = new ScanOptions(options).setKeys(true).setValues(true);

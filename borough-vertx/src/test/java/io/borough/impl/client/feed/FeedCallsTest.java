@@ -20,6 +20,7 @@ import io.borough.impl.message.feed.FeedMessages.FeedPage;
 import io.borough.impl.message.feed.FeedMessages.FeedPoll;
 import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -27,7 +28,6 @@ import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.BoroughOptions;
-import io.borough.testing.Futures;
 import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
@@ -66,9 +66,9 @@ class FeedCallsTest {
     node.close();
   }
 
-  private void setRing(int shards, int level) {
+  private void setRing(int shards) {
     Ring known = node.client.routes().ring();
-    RingNode self = known.nodes().get(0).withFeatureLevel(level);
+    RingNode self = known.nodes().get(0).withFeatureLevel(FeatureLevel.NEWEST);
     node.client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), shards, UUID::randomUUID)
         .withEpoch(known.epoch() + 1));
   }
@@ -87,7 +87,7 @@ class FeedCallsTest {
 
   /** Serves a snapshot whose first page has more entries than a test reads. */
   private void serveSnapshot() {
-    setRing(1, 10);
+    setRing(1);
     node.serve(Service.RAFT, open -> open.reply(new ScanPage(7, List.of(new ScanEntry(null, null, 1)), false)));
     node.serve(Service.STORAGE, inbound -> {
       if (inbound.message() instanceof ScanNext next && next.seek() == null) {
@@ -98,19 +98,6 @@ class FeedCallsTest {
         unanswered.add(inbound);
       }
     });
-  }
-
-  @Test
-  void belowLevel10NothingIsSent() {
-    node.serve(Service.RAFT, unanswered::add).serve(Service.STORAGE, unanswered::add);
-    setRing(1, 9);
-    assertThat(List.of(changes(new ChangeOptions()), node.client.partition("p").changes(new ChangeOptions()),
-        changes(new ChangeOptions().setSnapshot(true).setStartOver(true))))
-        .map(feed -> Futures.failure(feed.started())).allSatisfy(failure -> {
-          assertThat(failure.code()).isEqualTo(ErrorCode.UNSUPPORTED);
-          assertThat(failure).hasMessageContaining("a change feed needs feature level 10");
-        });
-    assertThat(unanswered).isEmpty();
   }
 
   @Test
@@ -141,7 +128,7 @@ class FeedCallsTest {
   /** Such a node begins each scan at the partition's first entry. Its pages have one entry here. */
   @Test
   void anInterleavedSnapshotGetsEachEntryOnceFromANodeBeforeLevel13() {
-    setRing(1, 12);
+    setRing(1);
     AtomicInteger sent = new AtomicInteger(); // entries of the open scan
     node.serve(Service.RAFT, open -> {
       sent.set(0);
@@ -167,7 +154,7 @@ class FeedCallsTest {
   /** A node without capacity refuses only the polls that would wait. */
   @Test
   void aFeedBacksOffFromANodeThatLetsNoPollWait() {
-    setRing(1, 10);
+    setRing(1);
     AtomicInteger refusals = new AtomicInteger();
     node.serve(Service.RAFT, head -> head.reply(new FeedHead(5)));
     node.serve(Service.STORAGE, inbound -> {
@@ -188,7 +175,7 @@ class FeedCallsTest {
     NodeId busyId = new NodeId("n2");
     try (AloneNode busy = new AloneNode(new BoroughOptions(), node.vertx, busyId)) {
       until(() -> node.client.membership().byNodeId(busyId) != null);
-      setRing(1, 10);
+      setRing(1);
       Ring ring = node.client.routes().ring();
       node.client.routes().setRing(ring.withShard(ring.shardOf("p").withReplicas(List.of(AloneNode.NODE_ID, busyId))));
       node.serve(Service.STORAGE, poll -> poll.fail(ErrorCode.COMPACTED.failure("lacking on purpose")));
@@ -213,7 +200,7 @@ class FeedCallsTest {
   /** A reader that saved the cursor of an earlier mark would resume at the beginning of the slow shard. */
   @Test
   void aFeedOfTheMostShardsHasItsFirstMarkWhenAllHaveAnsweredAndResumesEachAtItsRevision() {
-    setRing(MOST_SHARDS, 10);
+    setRing(MOST_SHARDS);
     Promise<Void> slowShard = Promise.promise();
     node.serve(Service.RAFT, inbound -> {
       ShardId shard = ((FeedHeadRequest) inbound.message()).shard();
@@ -249,7 +236,7 @@ class FeedCallsTest {
   /** The parent's revision 9 is another write than the child's. */
   @Test
   void aReaderThatDoesNotKnowOfASplitYetResumesBothHalvesOfACursorFromAfterIt() {
-    setRing(1, 11);
+    setRing(1);
     Arc lower = new Arc(0, Long.MAX_VALUE, 1, List.of(), List.of());
     ShardId parent = ShardId.of(1);
     ShardId child = ShardId.of(2);

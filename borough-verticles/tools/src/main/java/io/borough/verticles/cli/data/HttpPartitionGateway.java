@@ -3,7 +3,7 @@ package io.borough.verticles.cli.data;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.request.SizeLimits;
-import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.access.AccessRole;
 import io.borough.verticles.cli.http.ClientCommand;
 import io.borough.verticles.cli.http.GatewayClient;
@@ -12,6 +12,7 @@ import io.borough.verticles.cli.http.GatewayResponse;
 import io.borough.verticles.cli.http.PartitionCommand;
 import io.borough.verticles.cli.http.RequestUri;
 import io.borough.verticles.cli.shell.CommandException;
+import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.TextTable;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonArray;
@@ -44,6 +45,10 @@ final class HttpPartitionGateway implements PartitionGateway {
       throws IOException, CommandException {
     this(command, partition, gateway,
         command.send(gateway, GatewayRequest.get(RequestUri.of("/ring"))).orFail().object());
+    int level = ring.getInteger("featureLevel", 0);
+    if (level < FeatureLevel.OLDEST) { // it might not read the export that a rewind sends
+      throw new CommandException(ExitCodes.FAILED, FeatureLevel.tooOld("the running cluster", level).getMessage());
+    }
   }
 
   private HttpPartitionGateway(ClientCommand command, String partition, GatewayClient gateway, JsonObject ring) {
@@ -77,18 +82,12 @@ final class HttpPartitionGateway implements PartitionGateway {
 
   @Override
   public long erasedAt() throws IOException, CommandException {
-    if (!Feature.ERASURES.isAvailable(ring.getInteger("featureLevel", 0))) {
-      return 0;
-    }
     JsonArray erasures = command.send(gateway, GatewayRequest.get(route("erasures"))).orFail().array();
     return TextTable.objects(erasures).stream().mapToLong(each -> each.getLong("revision")).max().orElse(0);
   }
 
   @Override
   public String whyNotExact() throws IOException, CommandException {
-    if (!Feature.EXACT_EXPORTS.isAvailable(ring.getInteger("featureLevel", 0))) {
-      return "below feature level " + Feature.EXACT_EXPORTS.level();
-    }
     JsonObject access = command.send(gateway, GatewayRequest.get(RequestUri.of("/access"))).orFail().object();
     return access.getJsonArray("roles").contains(AccessRole.OPERATOR.toString()) ? null : "without the role operator";
   }
@@ -97,11 +96,6 @@ final class HttpPartitionGateway implements PartitionGateway {
   public InputStream export(boolean exact) throws IOException, CommandException {
     RequestUri uri = exact ? route("export").parameter("exact", "true") : route("export");
     return command.send(gateway, GatewayRequest.get(uri)).orFail().body().setMaxSilenceMs(2 * command.timeoutMs());
-  }
-
-  @Override
-  public boolean importsTasks() {
-    return Feature.EXPORTS_WITH_TASKS.isAvailable(ring.getInteger("featureLevel", 0));
   }
 
   @Override

@@ -28,9 +28,6 @@ public interface PartitionGateway {
 
   InputStream export(boolean exact) throws IOException, CommandException;
 
-  /** Returns whether every node reads exports that name tasks. */
-  boolean importsTasks();
-
   /** Returns a page of the open tasks behind a key, or for null the first page. */
   List<ExportLine.Task> tasks(String after) throws IOException, CommandException;
 

@@ -123,14 +123,10 @@ public final class PlanRewindsCommand extends RewindsCommand {
     }
     long moment = route.moments().isEmpty() ? route.base().number()
         : route.moments().get(route.moments().size() - 1).number();
-    boolean cancelsTasks = !keepTasks && node.importsTasks();
-    if (force && !keepTasks) {
-      cluster.warnIfTasksStay(NAME);
-    }
     requireNewFolder(); // once more, since a list may take long, and a failure deletes the folder
     PrivateFiles.makeFolder(planFolder());
     try {
-      new RewindsPlanner(new RewindsPlanner.Request(pattern, names, !noTimers, cancelsTasks, force, cluster.nowMs()),
+      new RewindsPlanner(new RewindsPlanner.Request(pattern, names, !noTimers, !keepTasks, force, cluster.nowMs()),
           target.erasures().list(route.base().id()), planFolder(), scratch)
           .write(new PlanFolder.Header(node.clusterId(), timeMs, moment), replay(target, route, scratch));
     } catch (IOException | RuntimeException e) {

@@ -190,9 +190,6 @@ public final class RewindCommand extends PartitionCommand {
       console().warn(NAME, notExact + " a rewind also writes what its plan does not list: feeds see a drop, all entries"
           + " get new revisions, and all timers lose their principals and failures, which the undo file lacks too");
     }
-    if (notExact == null && !keepTasks && plan.hasOpenTasks()) {
-      cluster.warnIfTasksStay(NAME);
-    }
     if (show(plan, time)) {
       saveUndo(present, revision);
       replace(sha256, selected);
@@ -207,7 +204,7 @@ public final class RewindCommand extends PartitionCommand {
     if (keepTasks && notExact != null) {
       throw failure("--keep-tasks: " + notExact + " a rewind cancels all tasks, so nothing was changed");
     }
-    return !keepTasks && notExact == null && gateway.importsTasks();
+    return !keepTasks && notExact == null;
   }
 
   private void readLog(BackupTarget target, PartitionReplay replay, Consumer<AppliedWrite> writes) {

@@ -2,7 +2,6 @@ package io.borough.verticles.cli.data;
 
 import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.stream.Digests;
-import io.borough.impl.topology.Feature;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
@@ -60,14 +59,6 @@ final class ServingCluster {
   String whyBehind(Chain chain) {
     return momentFailure != null || chain.hasMomentFrom(momentMs) ? momentFailure
         : "the target lacks the cluster's moment of " + TimeFlag.text(momentMs) + ", so it may be a copy";
-  }
-
-  /** Warns if the cluster's level keeps an exact rewind from cancelling tasks. */
-  void warnIfTasksStay(String commandName) {
-    if (!gateway.importsTasks()) {
-      console.warn(commandName, "below feature level " + Feature.EXPORTS_WITH_TASKS.level() + " a rewind cancels no"
-          + " task; 'borough tasks --cancel' ends those that began since its time");
-    }
   }
 
   /** Returns the time of day: this machine's, unless the last moment is later. */

@@ -235,10 +235,6 @@ public final class RewindPlan {
     return !notUndone.isEmpty();
   }
 
-  public boolean hasOpenTasks() {
-    return notUndone.kinds().contains(Kind.OPEN_TASKS);
-  }
-
   /** Returns whether the selected export names a task that has ended since. */
   public boolean lacksTasks() {
     return lacksTasks;

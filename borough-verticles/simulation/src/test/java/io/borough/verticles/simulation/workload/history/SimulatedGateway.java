@@ -103,11 +103,6 @@ class SimulatedGateway implements PartitionGateway {
   }
 
   @Override
-  public boolean importsTasks() {
-    return true;
-  }
-
-  @Override
   public List<ExportLine.Task> tasks(String after) throws CommandException {
     return call(node -> node.partition(partition).tasks(after, 1)).stream()
         .map(task -> new ExportLine.Task(task.key(), task.id())).toList();
