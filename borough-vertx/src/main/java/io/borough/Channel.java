@@ -2,7 +2,7 @@ package io.borough;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.ChannelReader;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.flow.SourceClaim;

@@ -2,8 +2,8 @@ package io.borough;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
-import io.borough.impl.text.CronField;
+import io.borough.impl.cron.CronField;
+import io.borough.impl.error.Failures;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;

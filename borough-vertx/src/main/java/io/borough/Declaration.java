@@ -1,11 +1,12 @@
 package io.borough;
 
 import io.borough.codec.Codec;
-import io.borough.codec.StateCodecs;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.codec.KeptValue;
+import io.borough.impl.encoding.StateCodecs;
+import io.borough.impl.error.Failures;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.service.ServiceCallContext;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;

@@ -1,8 +1,9 @@
 package io.borough;
 
 import io.borough.codec.Codec;
-import io.borough.codec.StateCodecs;
-import io.borough.error.Failures;
+import io.borough.impl.encoding.StateCodecs;
+import io.borough.impl.error.Failures;
+import io.borough.impl.service.ActorCalls;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Comparator;

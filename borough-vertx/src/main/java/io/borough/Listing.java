@@ -1,7 +1,7 @@
 package io.borough;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -566,26 +566,6 @@ public interface Partition {
   Future<Long> approximateSize(KeyRange range);
 
   /**
-   * Returns a property of the RocksDB store of the partition's shard, read on its leader.
-   *
-   * @param name one of RocksDB's, such as {@code rocksdb.estimate-num-keys}; it counts every partition of the shard
-   * @return the property's text; null when the store has none of that name
-   * @see <a href="https://github.com/facebook/rocksdb/blob/main/include/rocksdb/db.h">RocksDB, DB::Properties</a>
-   */
-  Future<String> property(String name);
-
-  /**
-   * Rewrites a range on the leader's disk so that removed and replaced entries free their space.
-   *
-   * <p>Changes no data. Takes the time to read and write the whole range. When the deadline passes first, the call
-   * fails with {@code READ_TIMEOUT} and the rewriting continues.
-   *
-   * @param range the keys to rewrite
-   * @return completes when the range is rewritten
-   */
-  Future<Void> compact(KeyRange range);
-
-  /**
    * Returns the shard that holds the partition and the state of its replicas, also for a partition that was never
    * written.
    *

@@ -1,7 +1,7 @@
 package io.borough;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 

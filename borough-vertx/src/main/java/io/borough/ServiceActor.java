@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.flow.FedStream;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.service.ActorClasses;
 import io.borough.impl.service.ServiceCallContext;
 import io.borough.impl.service.ServiceInterface;

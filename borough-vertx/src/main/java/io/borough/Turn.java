@@ -2,9 +2,11 @@ package io.borough;
 
 import io.borough.codec.Codec;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.impl.recording.RecordedCall;
 import io.borough.impl.recording.RecordedQuestion;
 import io.borough.impl.recording.RecordedTask;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.spi.NamedTimers;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -296,7 +298,7 @@ public interface Turn extends ReadTurn {
    * @return the question
    */
   default <S, R> Question<R> askPlain(Class<S> service, String partition, BlockingCall<S, R> call) {
-    return ask(service, partition, ServiceCall.plain(call));
+    return ask(service, partition, DescribedCall.plain(call));
   }
 
   /**
@@ -309,7 +311,7 @@ public interface Turn extends ReadTurn {
    * @return the question
    */
   default <S> Question<Void> askVoid(Class<S> service, String partition, BlockingRun<S> call) {
-    return ask(service, partition, ServiceCall.plainVoid(call));
+    return ask(service, partition, DescribedCall.plainVoid(call));
   }
 
   /**
@@ -452,7 +454,7 @@ public interface Turn extends ReadTurn {
    * @return the task, which can be told which methods to call at its end
    */
   default <T, R> StartedTask<R> callBlockingTask(String key, Class<T> tasks, BlockingCall<T, R> call) {
-    return RecordedTask.start(this, key, tasks, ServiceCall.plain(call), true);
+    return RecordedTask.start(this, key, tasks, DescribedCall.plain(call), true);
   }
 
   /**
@@ -465,7 +467,7 @@ public interface Turn extends ReadTurn {
    * @return the task, which can be told which methods to call at its end
    */
   default <T> StartedTask<Void> runBlockingTask(String key, Class<T> tasks, BlockingRun<T> call) {
-    return RecordedTask.start(this, key, tasks, ServiceCall.plainVoid(call), true);
+    return RecordedTask.start(this, key, tasks, DescribedCall.plainVoid(call), true);
   }
 
   /**

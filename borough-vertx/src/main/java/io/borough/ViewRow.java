@@ -1,7 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
-import io.borough.codec.StateCodecs;
+import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.spi.RowTypes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;

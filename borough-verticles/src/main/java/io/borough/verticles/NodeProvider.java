@@ -1,10 +1,10 @@
 package io.borough.verticles;
 
 import io.borough.Borough;
-import io.borough.BoroughProvider;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.node.AbstractNode;
+import io.borough.impl.node.BoroughProvider;
 import io.borough.impl.node.ClientNode;
 import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.options.BoroughOptions;

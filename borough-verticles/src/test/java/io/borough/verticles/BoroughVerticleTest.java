@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
-import io.borough.BoroughProvider;
 import io.borough.BoroughVerticle;
 import io.borough.ConfiguredBoroughVerticle;
 import io.borough.Payload;
@@ -16,6 +15,7 @@ import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.node.BoroughProvider;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.LongTest;

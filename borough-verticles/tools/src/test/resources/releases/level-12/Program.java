@@ -46,6 +46,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.error.RetryLater;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.info.BackupSpan;
 import io.borough.info.ErasureInfo;
 import io.borough.info.ExportInfo;
@@ -765,7 +766,7 @@ public final class Program {
         .setPlacement(new PlacementOptions().setMaxShards(8).setSplitAfterMs(900)).toJson());
     report.accept("options", "of level 11: " + List.of(grown.getSchemaCheck(), grown.getPlacement().getMaxShards(),
         grown.getPlacement().getSplitAfterMs()));
-    ServiceCall<String> call = ServiceCall.of(Shop.class, ServiceCall.plain(shop -> shop.take("tea")));
+    ServiceCall<String> call = ServiceCall.of(Shop.class, DescribedCall.plain(shop -> shop.take("tea")));
     report.accept("a described call", call.method() + " " + call.arguments());
     report.accept("a later retry", new RetryLater(MINUTE, "busy").delay().toString());
     report.accept("a time by cron", LEAP_DAYS.next(Instant.parse("2017-01-01T00:00:00Z")).toString());
@@ -1071,7 +1072,7 @@ public final class Program {
       sell("coffee", 450);
       turn().setCause("the first order");
       Map.of("-in", "tea", "-out", "refused", "-slow", "taking").forEach((suffix, item) ->
-          turn().ask(Shop.class, name + suffix, ServiceCall.plain(shop -> shop.take(item)))
+          turn().askPlain(Shop.class, name + suffix, shop -> shop.take(item))
               .onSuccess(Shop.class, (me, result) -> me.got(result, item)).onFailure(Shop.class, Shop::missed));
       turn().callBlockingTask("booking", Agency.class, agency -> agency.book("booking"))
           .onSuccess(Shop.class, (me, result) -> me.got(result, "a task"));
@@ -1184,7 +1185,7 @@ public final class Program {
       Instant began = flow.now();
       String booking = flow.callBlockingTask("book", Agency.class, agency -> agency.book(plan)).undo(Agency::release)
           .await();
-      String item = flow.call("take", Shop.class, "shop/for-" + plan, ServiceCall.plain(shop -> shop.take(plan)))
+      String item = flow.callPlain("take", Shop.class, "shop/for-" + plan, shop -> shop.take(plan))
           .undo(shop -> shop.note("returned")).await();
       notYet(plan.equals("faulty"));
       flow.sleep("rest", plan.equals("sleeping") ? SOON.multipliedBy(4) : Duration.ofMillis(1)).await();

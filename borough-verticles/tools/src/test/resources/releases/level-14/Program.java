@@ -47,6 +47,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.error.RetryLater;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.info.BackupSpan;
 import io.borough.info.ErasureInfo;
 import io.borough.info.ExportInfo;
@@ -1052,10 +1053,10 @@ public final class Program {
         .setPlacement(new PlacementOptions().setMaxShards(8).setSplitAfterMs(900)).toJson());
     report.accept("options", "of level 11: " + List.of(grown.getSchemaCheck(), grown.getPlacement().getMaxShards(),
         grown.getPlacement().getSplitAfterMs()));
-    ServiceCall<String> call = ServiceCall.of(Shop.class, ServiceCall.plain(shop -> shop.take("tea")));
+    ServiceCall<String> call = ServiceCall.of(Shop.class, DescribedCall.plain(shop -> shop.take("tea")));
     report.accept("a described call", call.method() + " " + call.arguments());
     Map<String, List<Deposit>> changing = new HashMap<>(Map.of("before", List.of()));
-    ServiceCall<Void> refund = ServiceCall.of(Cashier.class, cashier -> cashier.refund("tea", changing));
+    DescribedCall<Void> refund = DescribedCall.of(Cashier.class, cashier -> cashier.refund("tea", changing));
     changing.put("after", List.of());
     report.accept("a described call", "as it was called: " + refund.asCalled().normalizedArguments());
     report.accept("a later retry", new RetryLater(MINUTE, "busy").delay().toString());
@@ -1416,7 +1417,7 @@ public final class Program {
       sell("coffee", 450);
       turn().setCause("the first order");
       Map.of("-in", "tea", "-out", "refused", "-slow", "taking").forEach((suffix, item) ->
-          turn().ask(Shop.class, name + suffix, ServiceCall.plain(shop -> shop.take(item)))
+          turn().askPlain(Shop.class, name + suffix, shop -> shop.take(item))
               .onSuccess(Shop.class, (me, result) -> me.got(result, item)).onFailure(Shop.class, Shop::missed));
       turn().callBlockingTask("booking", Agency.class, agency -> agency.book("booking"))
           .onSuccess(Shop.class, (me, result) -> me.got(result, "a task"));
@@ -1543,7 +1544,7 @@ public final class Program {
       Instant began = flow.now();
       String booking = flow.callBlockingTask("book", Agency.class, agency -> agency.book(plan)).undo(Agency::release)
           .await();
-      String item = flow.call("take", Shop.class, "shop/for-" + plan, ServiceCall.plain(shop -> shop.take(plan)))
+      String item = flow.callPlain("take", Shop.class, "shop/for-" + plan, shop -> shop.take(plan))
           .undo(shop -> shop.note("returned")).await();
       notYet(plan.equals("faulty"));
       flow.sleep("rest", plan.equals("sleeping") ? SOON.multipliedBy(4) : Duration.ofMillis(1)).await();
@@ -1643,9 +1644,9 @@ public final class Program {
       int fee = writing ? 500 : 600;
       Map<String, List<Deposit>> deposits = Map.of("größe", List.of(DEPOSIT), "none", List.of());
       flow.callTask("charge", Agency.class, agency -> agency.charge(new Card("1", null), deposits)).await();
-      flow.call("map", Shop.class, "shop/for-tour", ServiceCall.plain(shop -> shop.take("map")))
+      flow.callPlain("map", Shop.class, "shop/for-tour", shop -> shop.take("map"))
           .undo(shop -> shop.note("refunded " + fee)).await();
-      flow.call("hat", Shop.class, "shop/for-tour", ServiceCall.plain(shop -> shop.take("hat")))
+      flow.callPlain("hat", Shop.class, "shop/for-tour", shop -> shop.take("hat"))
           .undo((shop, item) -> shop.note("refunded " + fee + " of " + item)).await();
       return child(flow, "undo", "open", "waiting");
     }

@@ -1,6 +1,11 @@
 package io.borough.codec;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.borough.impl.encoding.Codecs;
+import io.borough.impl.encoding.ContentTypes;
+import io.borough.impl.encoding.OrderedCodecs;
+import io.borough.impl.encoding.StateCodecs;
+import io.borough.impl.encoding.TypedBodies;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

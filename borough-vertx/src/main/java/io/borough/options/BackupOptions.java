@@ -1,5 +1,6 @@
 package io.borough.options;
 
+import io.borough.impl.options.Checks;
 import io.vertx.core.json.JsonObject;
 
 /** The options of backups. They should be the same on every data node of a cluster. */

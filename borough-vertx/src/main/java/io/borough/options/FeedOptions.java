@@ -1,5 +1,6 @@
 package io.borough.options;
 
+import io.borough.impl.options.Checks;
 import io.vertx.core.json.JsonObject;
 
 /** The history that a data node keeps for change feeds. */

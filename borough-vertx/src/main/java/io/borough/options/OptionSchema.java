@@ -1,5 +1,7 @@
 package io.borough.options;
 
+import io.borough.impl.options.Checks;
+import io.borough.impl.options.OptionValues;
 import io.vertx.core.MultiMap;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -1,5 +1,6 @@
 package io.borough.options;
 
+import io.borough.impl.options.Checks;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.borough.options;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import java.time.Duration;
 
 /**

@@ -1,8 +1,8 @@
 package io.borough.testing;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.impl.error.Failures;
 import io.vertx.core.streams.ReadStream;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.borough.web;
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.http.ClientRoute;
+import io.borough.impl.http.route.ClientRoute;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;

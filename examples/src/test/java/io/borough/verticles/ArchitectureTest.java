@@ -221,6 +221,7 @@ class ArchitectureTest {
   void onlyTheListedClassesReachPrivateMembersByName() {
     String allowed = String.join("|", "VertxMember", "Deployed\\$Member", // of Vert.x
         "RatisPatches", "RatisTimers", "LogWriters", "LogBackend", // of Ratis and of the log's backend
+        "FailureCopies", // of the API's exceptions
         "PartCopies", "RecordCodec", "ServiceProxies"); // of the records and interfaces that they are given
     noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().accessTargetWhere(describe("a member is found by its name", access ->
@@ -400,7 +401,8 @@ class ArchitectureTest {
         .containsExactlyInAnyOrder(
             "impl.async.Strands", "impl.async.SharedThread", // users open io.vertx.core.impl to this jar's module only
             "impl.message.feed.ChangeWriter", // it shares a private format with ChangeReader
-            "impl.http.StateResponse", // it shares the private framing of feeds
+            "impl.http.feed.StateResponse", // it shares the private framing of feeds
+            "impl.encoding.ContentTypes", // the compiler copies its constants
             "impl.view.ErasedRows"); // it shares the private layout of views
   }
 
@@ -443,7 +445,8 @@ class ArchitectureTest {
   void theClusterToolkitUsesOnlyThePublicApi() {
     classes().that().resideInAPackage("io.borough.cluster..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
-            "io.borough.info", "io.borough.cluster..", "java..", "io.vertx..", "com.fasterxml.jackson..")
+            "io.borough.info", "io.borough.cluster..", "java..", "io.vertx..", "com.fasterxml.jackson..",
+            "io.borough.impl.error") // which names the call in a failure
         .check(classes);
     slices().matching("io.borough.cluster.impl.(**)").should().beFreeOfCycles().check(classes);
   }
@@ -453,7 +456,8 @@ class ArchitectureTest {
     classes().that().resideInAPackage("io.borough.workflows..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
             "io.borough.codec", "io.borough.info", "io.borough.workflows..", "java..", "io.vertx..",
-            "com.fasterxml.jackson..", "io.borough.impl.invariant") // only assertions call the last one
+            "com.fasterxml.jackson..", "io.borough.impl.recording", // which describes the calls that runs store
+            "io.borough.impl.invariant") // only assertions call the last one
         .check(classes);
   }
 
@@ -517,8 +521,7 @@ class ArchitectureTest {
         .flatMap(group -> Pattern.compile("\\{@link (\\w+)}").matcher(group.group()).results())
         .map(link -> link.group(1)).toList();
     assertThat(classes.getPackage("io.borough").getClasses().stream()
-        .filter(type -> type.isTopLevelClass() && isVisible(type)).map(JavaClass::getSimpleName)
-        .filter(name -> !Set.of("ActorCalls", "BoroughProvider").contains(name)))
+        .filter(type -> type.isTopLevelClass() && !type.isArray() && isVisible(type)).map(JavaClass::getSimpleName))
         .containsExactlyInAnyOrderElementsOf(grouped);
   }
 
@@ -526,14 +529,14 @@ class ArchitectureTest {
   @Test
   void theRootPackageHasOnlyTheApiAndTheListedClasses() {
     assertThat(classes.getPackage("io.borough").getClasses().stream()
-        .filter(type -> type.isTopLevelClass() && !type.getModifiers().contains(JavaModifier.PUBLIC))
+        .filter(type -> type.isTopLevelClass() && !type.isArray() && !isVisible(type))
         .map(JavaClass::getSimpleName).filter(name -> !name.equals("package-info")))
-        .containsExactlyInAnyOrder("Declaration", "Declarations", "RowConversion");
+        .containsExactlyInAnyOrder("ActorMembers", "Declaration", "Declarations", "RowConversion");
   }
 
   /**
    * A released type has static or default methods, and their code names that type again. No other circle exists, so
-   * each one passes through the root package.
+   * each one passes through the root package or that of Codec.
    */
   @Test
   void theApiJarHasOnlyTheListedCirclesOfImports() {
@@ -548,6 +551,7 @@ class ArchitectureTest {
         .forEach(imports.computeIfAbsent(packageOf(type), first -> new TreeSet<>())::add));
     Predicate<String> isOnCircle = name -> reachable(imports, imports.get(name)).contains(name);
     assertThat(imports.keySet()).filteredOn(isOnCircle).containsExactlyInAnyOrder("",
+        "codec", "impl.encoding", // Codec.of makes a Codec
         "options", // RequestOptions has a Principal
         "impl.recording", // the default methods of Turn record calls
         "impl.service", // ServiceActor serves an interface, and Borough.service makes a proxy
@@ -555,6 +559,7 @@ class ArchitectureTest {
         "impl.flow", // ItemStream.of makes an ItemStream
         "impl.spi"); // the API's classes pass their own types to a node's turn
     imports.remove("");
+    imports.remove("codec");
     assertThat(imports.keySet()).filteredOn(isOnCircle).as("circles beside the root package").isEmpty();
   }
 
@@ -565,7 +570,7 @@ class ArchitectureTest {
         .haveNameNotMatching("io.borough.(Borough|ChangeCursor|ClusteredVertx|(Borough|Request)Verticle)")
         .should().dependOnClassesThat(resideInAPackage("io.borough.impl..").and(not(resideInAnyPackage(
             "..impl.recording", "..impl.service", "..impl.payload", "..impl.flow", "..impl.spi", "..impl.codec",
-            "..impl.warning", "..impl.text"))))
+            "..impl.encoding", "..impl.error", "..impl.options", "..impl.cron", "..impl.log"))))
         .check(classes);
   }
 

@@ -1,6 +1,6 @@
 package io.borough.junit5;
 
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package io.borough.junit5;
 
 import io.borough.Borough;
+import io.borough.impl.file.TextFiles;
+import io.borough.impl.log.Escapes;
 import io.borough.impl.schema.Difference;
 import io.borough.impl.schema.Difference.Kind;
-import io.borough.impl.text.Escapes;
-import io.borough.impl.text.TextFiles;
 import io.borough.verticles.access.SettingsJson;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.schema.AppSchema;

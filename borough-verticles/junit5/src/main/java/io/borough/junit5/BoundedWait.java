@@ -2,7 +2,7 @@ package io.borough.junit5;
 
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.borough.junit5;
 
 import io.borough.PartitionActor;
-import io.borough.impl.warning.PrivateFields;
+import io.borough.impl.reflect.PrivateFields;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -74,7 +74,7 @@ final class FieldSnapshot {
   private static boolean isLibrary(Class<?> type) {
     String name = type.getPackageName() + ".";
     return name.equals("io.borough.") || Stream.of("java.", "jdk.", "sun.", "io.vertx.", "io.netty.",
-        "com.fasterxml.", "org.slf4j.", "io.borough.impl.", "io.borough.verticles.", "io.borough.codec.")
+        "com.fasterxml.", "org.slf4j.", "io.borough.impl.", "io.borough.verticles.")
         .anyMatch(name::startsWith);
   }
 

@@ -1,8 +1,8 @@
 package io.borough.junit5;
 
-import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.service.ActorCalls;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.data.ValueCache;
 import io.vertx.core.Context;

@@ -2,7 +2,6 @@ package io.borough.junit5;
 
 import io.borough.KeyRange;
 import io.borough.Payload;
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.error.UnavailableException;
@@ -12,6 +11,7 @@ import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.client.write.Overlay;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.OutboxChange;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.admission.Refusals;

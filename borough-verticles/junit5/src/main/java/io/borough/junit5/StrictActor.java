@@ -1,6 +1,5 @@
 package io.borough.junit5;
 
-import io.borough.ActorCalls;
 import io.borough.Deactivation;
 import io.borough.DeadLetter;
 import io.borough.Migration;
@@ -16,6 +15,7 @@ import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.version.StepRows;

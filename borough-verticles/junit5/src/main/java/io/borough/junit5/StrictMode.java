@@ -1,10 +1,10 @@
 package io.borough.junit5;
 
 import io.borough.PartitionActor;
-import io.borough.impl.text.Escapes;
+import io.borough.impl.codec.ValueWarnings;
+import io.borough.impl.log.Escapes;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.transport.Messenger;
-import io.borough.impl.warning.ValueWarnings;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.LinkedHashSet;

@@ -8,13 +8,13 @@ import io.borough.Cron;
 import io.borough.Internal;
 import io.borough.Principal;
 import io.borough.ServiceActor;
-import io.borough.ServiceCall;
 import io.borough.Task;
 import io.borough.TaskFailure;
 import io.borough.TaskInfo;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
@@ -409,7 +409,7 @@ class BlockingTasksTest {
         "result of Database.describe", turn -> turn.runBlockingTask("k", Database.class, Database::describe),
         "runs before", turn -> turn.callBlockingTask("k", Database.class, db -> db.describe().length()),
         "returns a Future", turn -> turn.callBlockingTask("k", Database.class, Database::isOnEventLoop),
-        "returns no Future", turn -> turn.callTask("k", Database.class, ServiceCall.plain(Database::describe)),
+        "returns no Future", turn -> turn.callTask("k", Database.class, DescribedCall.plain(Database::describe)),
         "has thrown java.sql", turn -> turn.runBlockingTask("k", Database.class, db -> {
           throw new SQLException();
         }),

@@ -10,12 +10,12 @@ import io.borough.Borough;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ServiceActor;
-import io.borough.ServiceCall;
 import io.borough.Turn;
 import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.codec.Codec;
 import io.borough.error.RetryLater;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.junit5.Orders.Price;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
@@ -293,7 +293,7 @@ class StoredBytesTest {
           @Override
           public Future<Payload> turn(Turn turn) {
             Stock stock = new Stock(Map.of(State.HELD, 1L, State.RESERVED, 4L));
-            ServiceCall.of(Depot.class, called -> called.count(stock)).startTask(turn, "count");
+            DescribedCall.of(Depot.class, called -> called.count(stock)).startTask(turn, "count");
             return Future.succeededFuture(Payload.of("started"));
           }
         }, new ActorOptions());

@@ -13,7 +13,7 @@ import io.borough.ViewPage;
 import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.warning.ValueWarnings;
+import io.borough.impl.codec.ValueWarnings;
 import io.borough.junit5.Orders.Code;
 import io.borough.junit5.Orders.Price;
 import io.borough.junit5.Orders.Renamed;

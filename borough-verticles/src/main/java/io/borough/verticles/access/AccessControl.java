@@ -2,8 +2,8 @@ package io.borough.verticles.access;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.file.TextFiles;
 import io.borough.impl.security.CertificateIdentity;
-import io.borough.impl.text.TextFiles;
 import io.borough.options.SecurityOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

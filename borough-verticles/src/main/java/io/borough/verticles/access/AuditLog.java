@@ -1,8 +1,8 @@
 package io.borough.verticles.access;
 
 import io.borough.impl.async.Ticker;
-import io.borough.impl.text.Escapes;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.log.Escapes;
+import io.borough.impl.log.LogLimiter;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.borough.verticles.access;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.text.TextFiles;
+import io.borough.impl.file.TextFiles;
 import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.nio.file.Path;

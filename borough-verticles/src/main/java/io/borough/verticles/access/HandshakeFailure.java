@@ -1,6 +1,6 @@
 package io.borough.verticles.access;
 
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;

@@ -2,7 +2,7 @@ package io.borough.verticles.access;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.log.LogLimiter;
 import io.vertx.core.json.JsonObject;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.borough.verticles.access;
 
-import io.borough.impl.text.TextFiles;
+import io.borough.impl.file.TextFiles;
 import io.borough.verticles.io.PrivateFiles;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;

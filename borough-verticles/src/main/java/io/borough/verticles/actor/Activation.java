@@ -2,7 +2,6 @@ package io.borough.verticles.actor;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
-import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.ServiceActor;
 import io.borough.error.BoroughException;
@@ -11,6 +10,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Strands;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.verticles.actor.ActorFate.Outcome;
 import io.borough.verticles.actor.ActorFate.Work;

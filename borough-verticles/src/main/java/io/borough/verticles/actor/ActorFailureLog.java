@@ -1,7 +1,7 @@
 package io.borough.verticles.actor;
 
 import io.borough.impl.async.Ticker;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.log.LogLimiter;
 import java.time.Duration;
 import org.slf4j.Logger;
 

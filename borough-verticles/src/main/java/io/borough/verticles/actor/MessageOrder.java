@@ -3,8 +3,8 @@ package io.borough.verticles.actor;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.outbox.OutboxMessages.DueReleased;
 import io.borough.impl.message.outbox.OutboxMessages.ReleaseDue;
 import io.borough.impl.probe.Probes;

@@ -4,7 +4,6 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
@@ -18,6 +17,7 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxChange.SetMark;
 import io.borough.impl.command.OutboxCondition.MarkIs;
 import io.borough.impl.command.TaskChange;
+import io.borough.impl.error.Failures;
 import io.borough.impl.invariant.Invariants;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.GatePermit;

@@ -3,9 +3,9 @@ package io.borough.verticles.actor;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.Payload;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.error.Failures;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.actor.ActorFate.Outcome;
 import io.borough.verticles.actor.ActorFate.Work;

@@ -4,9 +4,9 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.error.StorageException;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.backup.BackupMessages.BackupState;
 import io.borough.impl.message.backup.BackupMessages.BeginBackup;
 import io.borough.impl.message.backup.BackupMessages.EndBackup;

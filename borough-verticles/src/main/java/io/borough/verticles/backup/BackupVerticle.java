@@ -2,10 +2,10 @@ package io.borough.verticles.backup;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticks;
 import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.error.Failures;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.backup.BackupMessages.AbandonUpload;

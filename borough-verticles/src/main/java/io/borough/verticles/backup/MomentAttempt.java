@@ -3,9 +3,9 @@ package io.borough.verticles.backup;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.outbox.MessageHold.Position;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.NodeId;

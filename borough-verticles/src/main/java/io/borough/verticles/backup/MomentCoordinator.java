@@ -4,7 +4,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.backup.BackupMessages.BeginMoment;
 import io.borough.impl.message.backup.BackupMessages.EndMoment;
 import io.borough.impl.message.backup.BackupMessages.MomentMade;

@@ -2,9 +2,9 @@ package io.borough.verticles.backup;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.error.Failures;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;

@@ -2,8 +2,8 @@ package io.borough.verticles.backup;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.backup.BackupMessages.AbandonUpload;
 import io.borough.impl.message.backup.BackupMessages.BackupFile;

@@ -1,7 +1,7 @@
 package io.borough.verticles.bus;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.log.LogLimiter;
 import io.borough.verticles.bus.BusMessageGuard.PeerCertificate;
 import io.borough.verticles.logging.EscapingLogger;
 import io.netty.buffer.ByteBuf;

@@ -4,7 +4,7 @@ import com.hazelcast.core.HazelcastException;
 import com.hazelcast.spi.exception.RetryableHazelcastException;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.PortGuards;

@@ -1,8 +1,8 @@
 package io.borough.verticles.chore;
 
-import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.error.Failures;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.util.function.Supplier;

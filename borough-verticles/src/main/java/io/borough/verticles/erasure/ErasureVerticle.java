@@ -1,9 +1,9 @@
 package io.borough.verticles.erasure;
 
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticks;
 import io.borough.impl.command.erasure.CompleteErasure;
 import io.borough.impl.command.erasure.OpenErasure;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.erasure.ErasureMessages.ErasureList;

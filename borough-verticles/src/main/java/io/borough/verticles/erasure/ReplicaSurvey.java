@@ -1,7 +1,7 @@
 package io.borough.verticles.erasure;
 
-import io.borough.error.Failures;
 import io.borough.impl.command.erasure.OpenErasure;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.PurgeReason;
 import io.borough.impl.message.erasure.PurgeMessages.PurgeRequest;

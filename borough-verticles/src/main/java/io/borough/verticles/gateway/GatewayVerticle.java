@@ -2,12 +2,12 @@ package io.borough.verticles.gateway;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.SweepTimer;
 import io.borough.impl.async.Ticks;
 import io.borough.impl.client.request.SizeLimits;
-import io.borough.impl.http.FeedResponse;
+import io.borough.impl.error.Failures;
+import io.borough.impl.http.feed.FeedResponse;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.security.NodeCertificates;

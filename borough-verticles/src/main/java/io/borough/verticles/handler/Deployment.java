@@ -1,10 +1,10 @@
 package io.borough.verticles.handler;
 
-import io.borough.ActorCalls;
-import io.borough.ActorCalls.DeclaredState;
-import io.borough.ActorCalls.ServedMethod;
 import io.borough.PartitionActor;
 import io.borough.impl.schema.ActorSchema;
+import io.borough.impl.service.ActorCalls;
+import io.borough.impl.service.ActorCalls.DeclaredState;
+import io.borough.impl.service.ActorCalls.ServedMethod;
 import io.borough.impl.service.DescribedActors;
 import io.borough.impl.service.ServiceSupplier;
 import io.borough.impl.topology.PartitionHash;

@@ -1,6 +1,5 @@
 package io.borough.verticles.handler;
 
-import io.borough.ActorCalls.ServedMethod;
 import io.borough.DeadLetter;
 import io.borough.Internal;
 import io.borough.Invocation.Kind;
@@ -12,13 +11,14 @@ import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.service.ServiceDescription;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.MembershipMessages.PatternVersion;
 import io.borough.impl.message.StatusMessages.HandlerFigures;
 import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.schema.OldForms;
+import io.borough.impl.service.ActorCalls.ServedMethod;
 import io.borough.impl.service.DescribedActors;
 import io.borough.impl.service.ProxyRefusals;
 import io.borough.impl.service.ServiceSupplier;

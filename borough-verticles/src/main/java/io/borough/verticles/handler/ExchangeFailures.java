@@ -2,10 +2,10 @@ package io.borough.verticles.handler;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.call.LeaderWatch;
 import io.borough.impl.client.routing.Breaks;
+import io.borough.impl.error.Failures;
 import io.borough.impl.payload.ItemAnswers;
 
 /**

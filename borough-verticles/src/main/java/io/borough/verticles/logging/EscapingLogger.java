@@ -1,6 +1,6 @@
 package io.borough.verticles.logging;
 
-import io.borough.impl.text.EscapedLine;
+import io.borough.impl.log.EscapedLine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;

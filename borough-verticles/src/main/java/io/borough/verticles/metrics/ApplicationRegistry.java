@@ -1,7 +1,7 @@
 package io.borough.verticles.metrics;
 
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.warning.PrivateFields;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.reflect.PrivateFields;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;

@@ -1,7 +1,7 @@
 package io.borough.verticles.net;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.net.InetAddress;

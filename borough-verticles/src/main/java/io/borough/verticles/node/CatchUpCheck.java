@@ -1,8 +1,8 @@
 package io.borough.verticles.node;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.error.Failures;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;

@@ -1,6 +1,5 @@
 package io.borough.verticles.node;
 
-import io.borough.ActorCalls.DeclaredState;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
@@ -13,6 +12,7 @@ import io.borough.impl.client.service.ServiceDescription;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.RingMessages.LeaveRequest;
+import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;

@@ -2,8 +2,8 @@ package io.borough.verticles.node;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.RejectedException;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RingMessages.LeaveRequest;
 import io.borough.impl.topology.NodeId;

@@ -2,13 +2,13 @@ package io.borough.verticles.node;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.client.task.TaskSettings;
+import io.borough.impl.error.Failures;
 import io.borough.impl.node.FailedMain;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.node.ResourceStack;

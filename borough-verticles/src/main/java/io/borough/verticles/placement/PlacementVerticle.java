@@ -4,11 +4,11 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.async.Ticks;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.PlacementMessages.PrepareReplica;

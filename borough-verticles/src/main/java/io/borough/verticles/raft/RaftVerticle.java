@@ -1,9 +1,9 @@
 package io.borough.verticles.raft;
 
-import io.borough.error.Failures;
 import io.borough.error.StorageException;
 import io.borough.impl.async.Ticks;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.error.Failures;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.RaftMessages.PreVoteRequest;
 import io.borough.impl.message.RaftMessages.SnapshotPartsReply;

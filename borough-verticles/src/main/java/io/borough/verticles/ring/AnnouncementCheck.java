@@ -1,8 +1,8 @@
 package io.borough.verticles.ring;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.error.Failures;
 import io.borough.impl.membership.LiveNodes;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

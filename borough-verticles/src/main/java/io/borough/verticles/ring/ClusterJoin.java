@@ -2,9 +2,9 @@ package io.borough.verticles.ring;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.impl.async.Environment;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.OpenGroup;

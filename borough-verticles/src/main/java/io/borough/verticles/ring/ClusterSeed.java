@@ -1,8 +1,8 @@
 package io.borough.verticles.ring;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.command.Command.Condition;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.topology.ClusterIds;

@@ -1,7 +1,7 @@
 package io.borough.verticles.ring;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RingMessages.GetNewerRing;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;

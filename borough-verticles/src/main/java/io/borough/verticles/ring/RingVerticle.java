@@ -2,9 +2,9 @@ package io.borough.verticles.ring;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.error.Failures;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.SplitMessages.EndSplit;

@@ -2,13 +2,13 @@ package io.borough.verticles.schema;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NamePattern;

@@ -1,7 +1,7 @@
 package io.borough.verticles.schema;
 
-import io.borough.ActorCalls.DeclaredState;
 import io.borough.impl.schema.ActorSchema;
+import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.borough.impl.stream.Digests;
 import io.borough.verticles.handler.Deployment.Actors;
 import io.vertx.core.buffer.Buffer;

@@ -1,8 +1,8 @@
 package io.borough.verticles.schema;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.OldForms;

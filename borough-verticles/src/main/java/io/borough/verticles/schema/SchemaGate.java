@@ -1,16 +1,16 @@
 package io.borough.verticles.schema;
 
-import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.error.Failures;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.ActorSchemas;
 import io.borough.impl.schema.CallFit;
 import io.borough.impl.schema.OldForms;
+import io.borough.impl.service.ActorCalls;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;

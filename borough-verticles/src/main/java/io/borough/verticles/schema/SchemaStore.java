@@ -3,7 +3,7 @@ package io.borough.verticles.schema;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.WriteBatch;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.Consistency;

@@ -2,6 +2,7 @@ package io.borough.verticles.shard;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.log.LogLimiter;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.BundleRequest;
@@ -9,7 +10,6 @@ import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.HeldResultRequest;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
-import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;

@@ -1,11 +1,11 @@
 package io.borough.verticles.status;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.client.task.TaskSettings;
+import io.borough.impl.error.Failures;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.StatusMessages.NetworkFigures;

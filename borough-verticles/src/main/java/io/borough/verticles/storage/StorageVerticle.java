@@ -2,8 +2,8 @@ package io.borough.verticles.storage;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.ShardRead;

@@ -6,13 +6,13 @@ import static io.borough.verticles.metrics.MetricValues.valueOf;
 
 import io.borough.PartitionActor;
 import io.borough.Payload;
-import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.sweep.StoredVersion;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;

@@ -11,7 +11,7 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
 import io.borough.impl.message.Service;

@@ -1,7 +1,7 @@
 package io.borough.verticles.actor;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.verticles.kit.Waits;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -10,7 +10,7 @@ import io.borough.ServiceActor;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.kit.Waits;

@@ -10,6 +10,7 @@ import io.borough.Partition;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.partition.PartitionClient;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.DiskUse;
@@ -110,7 +111,7 @@ class DiskSpaceTest {
   /** Writes values and waits until they are in tables: what is removed while it is in memory needs no compaction. */
   private void fill() {
     forEachKey(key -> partition().put(key, value()));
-    await(partition().compact(KeyRange.all()));
+    await(((PartitionClient) partition()).compact(KeyRange.all()));
     assertThat(DiskUse.bytes(folder, ".sst")).isGreaterThan(DATA_BYTES);
   }
 
@@ -148,7 +149,7 @@ class DiskSpaceTest {
   @Test
   void expiredValuesGo() {
     forEachKey(key -> partition().put(key, value(), Duration.ofSeconds(1)));
-    await(partition().compact(KeyRange.all()));
+    await(((PartitionClient) partition()).compact(KeyRange.all()));
     awaitLessThan(EMPTY_BYTES);
   }
 

@@ -17,6 +17,7 @@ import io.borough.TypedPartition;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.client.partition.PartitionClient;
 import io.borough.info.PartitionInfo;
 import io.borough.info.ReplicaRole;
 import io.borough.options.BoroughOptions;
@@ -517,10 +518,10 @@ class PartitionOperationsTest {
       new Random(i).nextBytes(noise);
       await(partition.put(bytes("k" + i), Buffer.buffer(noise)));
     }
-    await(partition.compact(KeyRange.all()));
+    await(((PartitionClient) partition).compact(KeyRange.all()));
     assertThat(await(partition.approximateSize(KeyRange.all()))).isPositive();
-    assertThat(await(partition.property("rocksdb.estimate-num-keys"))).isNotBlank();
-    assertThat(await(partition.property("rocksdb.no-such-thing"))).isNull();
+    assertThat(await(((PartitionClient) partition).property("rocksdb.estimate-num-keys"))).isNotBlank();
+    assertThat(await(((PartitionClient) partition).property("rocksdb.no-such-thing"))).isNull();
   }
 
   /** A batch without operations is a write too: it takes a revision and changes nothing. */

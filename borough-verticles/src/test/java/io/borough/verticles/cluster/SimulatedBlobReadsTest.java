@@ -8,7 +8,7 @@ import io.borough.ItemStream;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.info.BlobInfo;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;

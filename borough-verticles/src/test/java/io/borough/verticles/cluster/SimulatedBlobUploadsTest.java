@@ -11,7 +11,7 @@ import io.borough.Borough;
 import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.ByteSource;

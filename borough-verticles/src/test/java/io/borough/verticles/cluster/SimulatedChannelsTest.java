@@ -10,7 +10,7 @@ import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.Subscribers;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;

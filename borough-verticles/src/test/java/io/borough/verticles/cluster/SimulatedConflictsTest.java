@@ -10,7 +10,7 @@ import io.borough.RequestVerticle;
 import io.borough.ScanOptions;
 import io.borough.Transaction;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.Waits;
 import io.borough.verticles.simulation.Scenario;

@@ -7,7 +7,7 @@ import io.borough.ItemStream;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.RingSplit;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.ListStream;

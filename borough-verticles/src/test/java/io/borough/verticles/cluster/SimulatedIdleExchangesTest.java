@@ -10,7 +10,7 @@ import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.StatusMessages.RefusalCount;
 import io.borough.options.RequestOptions;
 import io.borough.options.StreamOptions;

@@ -9,7 +9,7 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.topology.PartitionHash;

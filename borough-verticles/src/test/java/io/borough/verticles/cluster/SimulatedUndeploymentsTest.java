@@ -9,7 +9,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;

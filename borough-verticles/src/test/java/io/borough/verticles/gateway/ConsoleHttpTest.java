@@ -122,7 +122,7 @@ class ConsoleHttpTest {
   void nothingElseOfTheClassPathIsServed() {
     assertThat(List.of("../GatewayVerticle.class", "%2e%2e%2fGatewayVerticle.class", "..%5cconsole/main.js",
         "../console/main.js", "./main.js", "/main.js", "main.js/", "main.js%00", "%ff", "lib", "lib/",
-        "lib/uPlot.cjs.js", "../../../../../META-INF/services/io.borough.BoroughProvider", "../ring"))
+        "lib/uPlot.cjs.js", "../../../../../META-INF/services/io.borough.impl.node.BoroughProvider", "../ring"))
         .allSatisfy(name -> assertThat(get("/console/" + name).code()).as(name).isEqualTo("NO_SUCH_ROUTE"));
   }
 

@@ -1,6 +1,5 @@
 package io.borough.verticles.gateway;
 
-import io.borough.ActorCalls.DeclaredState;
 import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
@@ -11,6 +10,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.borough.impl.view.Views;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;

@@ -315,16 +315,6 @@ final class MemoryPartition implements Partition {
   }
 
   @Override
-  public Future<String> property(String property) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public Future<Void> compact(KeyRange range) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
   public Future<PartitionInfo> info() {
     return node.gate().map(open -> new PartitionInfo(name, 1, "node-1", 3,
         List.of(new ReplicaInfo("node-1", ReplicaRole.LEADER, 17, 0),

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RaftMessages.DiskFull;
 import io.borough.impl.message.RaftMessages.FullReplica;
 import io.borough.options.RaftOptions;

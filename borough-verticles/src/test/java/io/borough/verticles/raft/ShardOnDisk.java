@@ -1,8 +1,8 @@
 package io.borough.verticles.raft;
 
-import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.io.DurableFiles;

@@ -4,7 +4,6 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
 import static io.borough.verticles.metrics.MetricValues.valueOf;
 
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
@@ -15,6 +14,7 @@ import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.message.HandlerMessages.PayloadParts;

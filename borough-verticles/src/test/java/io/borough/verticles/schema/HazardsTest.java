@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import io.borough.ActorCalls;
 import io.borough.codec.Codec;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.ActorSchema.Signature;
@@ -14,6 +13,7 @@ import io.borough.impl.schema.Hazard.Evidence;
 import io.borough.impl.schema.Hazard.Holder;
 import io.borough.impl.schema.Hazards;
 import io.borough.impl.schema.Shape;
+import io.borough.impl.service.ActorCalls;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.ShardInfo;
 import io.borough.testing.NodeTest;

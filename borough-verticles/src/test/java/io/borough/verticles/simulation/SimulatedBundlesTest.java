@@ -9,7 +9,7 @@ import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RaftMessages.BundleReply;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;

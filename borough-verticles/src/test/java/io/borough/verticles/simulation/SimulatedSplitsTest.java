@@ -11,7 +11,7 @@ import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;

@@ -2,7 +2,7 @@ package io.borough.workflows;
 
 import io.borough.BlockingCall;
 import io.borough.BlockingRun;
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,7 +102,7 @@ public sealed interface Flow permits ReplayFlow {
    */
   default <S, R> UndoableStep<S, R> callPlain(String name, Class<S> service, String partition,
       BlockingCall<S, R> call) {
-    return call(name, service, partition, ServiceCall.plain(call));
+    return call(name, service, partition, DescribedCall.plain(call));
   }
 
   /**
@@ -116,7 +116,7 @@ public sealed interface Flow permits ReplayFlow {
    * @return the step
    */
   default <S> UndoableStep<S, Void> callVoid(String name, Class<S> service, String partition, BlockingRun<S> call) {
-    return call(name, service, partition, ServiceCall.plainVoid(call));
+    return call(name, service, partition, DescribedCall.plainVoid(call));
   }
 
   /**

@@ -6,7 +6,6 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
-import io.borough.ServiceCall;
 import io.borough.Subscribers;
 import io.borough.Table;
 import io.borough.TableDeclaration;
@@ -18,6 +17,7 @@ import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.impl.Arguments;
 import io.borough.workflows.impl.Blockage;
 import io.borough.workflows.impl.Inbox;
@@ -254,7 +254,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   private Run<I, R> runOf(RunRow row, SortedMap<String, Buffer> entries) {
     return new Run<>(declaration.code(), input::get, row, entries)
-        .withStoredNames(tasks -> ServiceCall.storedNameOf(turn(), tasks));
+        .withStoredNames(tasks -> DescribedCall.storedNameOf(turn(), tasks));
   }
 
   private static <T> Buffer encode(Codec<T> codec, T value) {
@@ -428,7 +428,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     TaskResult task = turn().taskResult();
     Answer answer = turn().answer();
     if (task != null && task.succeeded()) {
-      run.succeeded(step, ServiceCall.resultJson(task.payload()), now());
+      run.succeeded(step, DescribedCall.resultJson(task.payload()), now());
     } else if (task != null) {
       run.refused(step, task.failure(), task.id(), now());
     } else if (answer != null && answer.succeeded()) {

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.borough.Borough;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
-import io.borough.ServiceCall;
 import io.borough.Task;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Deploy;
 import io.borough.options.ActorOptions;
@@ -101,9 +101,9 @@ class PinnedIdsTest {
     @Override
     public Future<Void> start(Job job) {
       turn().setCause("pinned");
-      turn().send(job.partition(), ServiceCall.of(Payroll.class, run -> run.start(job)).request());
+      turn().send(job.partition(), DescribedCall.of(Payroll.class, run -> run.start(job)).request());
       if (job.form() == Form.SIGNAL) {
-        turn().send(job.partition(), ServiceCall.of(Payroll.class, run -> run.name("cat")).request());
+        turn().send(job.partition(), DescribedCall.of(Payroll.class, run -> run.name("cat")).request());
       }
       return Future.succeededFuture();
     }

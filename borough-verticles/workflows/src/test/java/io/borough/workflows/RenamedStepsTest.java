@@ -2,7 +2,7 @@ package io.borough.workflows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,8 +26,8 @@ class RenamedStepsTest {
     String quote = flow.call("quote", Shop.class, "shop", Shop::quote).await();
     String again = flow.call("again", Shop.class, "shop", shop -> shop.quote()).await();
     String paid = flow.callTask("pay", Shop.class, shop -> shop.pay(5)).undo(shop -> shop.pay(-5)).await();
-    String held = flow.call("hold", Shop.class, "shop", ServiceCall.plain(shop -> shop.reserve(item))).await();
-    flow.call("note", Shop.class, "shop", ServiceCall.plainVoid(shop -> shop.note(held))).await();
+    String held = flow.call("hold", Shop.class, "shop", DescribedCall.plain(shop -> shop.reserve(item))).await();
+    flow.call("note", Shop.class, "shop", DescribedCall.plainVoid(shop -> shop.note(held))).await();
     return quote + again + paid + held;
   }
 

@@ -11,9 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.borough.BlockingRun;
-import io.borough.ServiceCall;
 import io.borough.Shared;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
 import io.borough.workflows.Program.Statement;
@@ -315,7 +315,7 @@ class RunTest {
   }
 
   private static String readMeter(Flow flow, String input) {
-    return "" + flow.call("read", Meter.class, "meter/1", ServiceCall.plain(Meter::read)).await();
+    return "" + flow.call("read", Meter.class, "meter/1", DescribedCall.plain(Meter::read)).await();
   }
 
   @Test
@@ -333,7 +333,7 @@ class RunTest {
   @Test
   void aTaskWithoutAFutureIsBegunOnlyAsABlockingOne() {
     assertBlocksAndCanBeUndone("FAULTY_CODE",
-        flow -> flow.callTask("print", Printer.class, ServiceCall.plain(Printer::print)));
+        flow -> flow.callTask("print", Printer.class, DescribedCall.plain(Printer::print)));
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.borough.workflows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.borough.impl.warning.ValueWarnings;
+import io.borough.impl.codec.ValueWarnings;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

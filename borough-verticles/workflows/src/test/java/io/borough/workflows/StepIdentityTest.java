@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.borough.ServiceCall;
-import io.borough.impl.warning.ValueWarnings;
+import io.borough.impl.codec.ValueWarnings;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.testing.UnitTest;
 import io.borough.workflows.impl.StepRow;
 import io.vertx.core.Future;
@@ -451,7 +451,7 @@ class StepIdentityTest {
     Batch batch =
         new Batch(List.of(), Map.of("b", Set.of("y", "x"), "a", Set.of()), null, JsonObject.of("n", 1e3, "m", 0));
 
-    assertThat(ServiceCall.of(Bank.class, bank -> bank.book(batch, null, null)).normalizedArguments()).hasToString("""
+    assertThat(DescribedCall.of(Bank.class, bank -> bank.book(batch, null, null)).normalizedArguments()).hasToString("""
         [{"json":{"m":0,"n":1000},"map":{"a":[],"b":["x","y"]}}]""");
   }
 

@@ -1,6 +1,6 @@
 package io.borough.impl.codec;
 
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Constructor;

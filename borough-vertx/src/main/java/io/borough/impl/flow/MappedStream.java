@@ -3,7 +3,7 @@ package io.borough.impl.flow;
 import io.borough.Entry;
 import io.borough.EntryStream;
 import io.borough.ItemStream;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

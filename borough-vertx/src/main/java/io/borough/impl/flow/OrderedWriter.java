@@ -2,11 +2,11 @@ package io.borough.impl.flow;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.WriteQueue.Write;
+import io.borough.impl.log.EscapingLog;
 import io.borough.impl.memory.ByteBudget;
-import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

@@ -2,9 +2,9 @@ package io.borough.impl.flow;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.log.LogLimiter;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.MessageConsumer;

@@ -1,8 +1,8 @@
 package io.borough.impl.flow;
 
 import io.borough.ItemStream;
-import io.borough.error.Failures;
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.EscapingLog;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

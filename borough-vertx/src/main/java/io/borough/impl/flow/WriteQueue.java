@@ -3,7 +3,7 @@ package io.borough.impl.flow;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.memory.BufferLoan;
 import io.borough.impl.memory.ByteBudget;
 import io.vertx.core.Handler;

@@ -2,7 +2,7 @@ package io.borough.impl.http;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 
 /** Tells a server that has run out of memory from a client's fault, among the failures of a connection. */
 public final class ConnectionFailure {

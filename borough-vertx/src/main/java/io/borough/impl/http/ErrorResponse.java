@@ -27,7 +27,7 @@ public final class ErrorResponse {
     send(response, failure, failure.httpHeaders());
   }
 
-  static void send(HttpServerResponse response, BoroughException failure, Map<String, String> headers) {
+  public static void send(HttpServerResponse response, BoroughException failure, Map<String, String> headers) {
     Buffer body = failure.toJson().toBuffer();
     forgetBody(response);
     headers.forEach(response::putHeader);
@@ -50,7 +50,7 @@ public final class ErrorResponse {
   }
 
   /** Removes the headers of the body that a route had meant to send. */
-  static void forgetBody(HttpServerResponse response) {
+  public static void forgetBody(HttpServerResponse response) {
     OF_THE_BODY.forEach(response.headers()::remove);
     response.headers().remove(HttpHeaders.CONTENT_LENGTH).remove(HttpHeaders.CONTENT_TYPE);
   }

@@ -33,7 +33,7 @@ public final class ServerShutdown extends ChannelInboundHandlerAdapter {
    *
    * @param over completes when the response has ended; the task does not run after that
    */
-  static void watch(Context context, HttpServerRequest request, Future<?> over, Runnable task) {
+  public static void watch(Context context, HttpServerRequest request, Future<?> over, Runnable task) {
     HttpConnection connection = request.connection();
     if (!NettyChannels.has(connection)) {
       return;
@@ -67,7 +67,7 @@ public final class ServerShutdown extends ChannelInboundHandlerAdapter {
   }
 
   /** Returns the failure of a response whose server shuts down. */
-  static BoroughException failure() {
+  public static BoroughException failure() {
     return ErrorCode.STOPPED.failure("the HTTP server shuts down; continue at any server");
   }
 

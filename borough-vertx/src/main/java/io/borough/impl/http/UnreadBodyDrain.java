@@ -18,7 +18,7 @@ public final class UnreadBodyDrain {
   /** 64 KiB: often received already, and cheaper to read than a new connection. */
   private static final long SMALL_BYTES = 64L * 1_024;
 
-  static final long MAX_BYTES = 16L * 1_024 * 1_024;
+  public static final long MAX_BYTES = 16L * 1_024 * 1_024;
   private static final long MAX_MS = 3_000;
 
   /** HTTP/2's code for a stream whose request the server need not read to its end. */
@@ -84,7 +84,7 @@ public final class UnreadBodyDrain {
     start(vertx, request, MAX_MS, unwritten);
   }
 
-  static void start(Vertx vertx, HttpServerRequest request, long maxMs, BooleanSupplier unwritten) {
+  public static void start(Vertx vertx, HttpServerRequest request, long maxMs, BooleanSupplier unwritten) {
     if (isUnread(request)) {
       new UnreadBodyDrain(vertx, request, unwritten).begin(maxMs);
     }

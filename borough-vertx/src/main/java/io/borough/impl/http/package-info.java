@@ -1,7 +1,7 @@
 /**
- * Writes HTTP responses for the gateway and for the servers of applications alike: feeds, blobs, streams and failures.
+ * What all HTTP responses share, in the gateway and in the servers of applications alike: failures, early replies and
+ * the end of a connection. The packages below this one have the kinds of responses.
  *
- * <p>Start at {@link io.borough.impl.http.FeedResponse}, or at {@link io.borough.impl.http.RouteExchange} for the
- * streaming routes of applications. Threads: each response belongs to one context.
+ * <p>Threads: each response belongs to one context. Start reading at {@code ErrorResponse}.
  */
 package io.borough.impl.http;

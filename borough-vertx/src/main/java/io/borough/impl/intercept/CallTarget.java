@@ -1,8 +1,8 @@
 package io.borough.impl.intercept;
 
-import io.borough.ActorCalls;
 import io.borough.Invocation.Kind;
 import io.borough.ServiceActor;
+import io.borough.impl.service.ActorCalls;
 import io.vertx.core.MultiMap;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.borough.impl.invariant;
 
 import io.borough.impl.async.Contexts;
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.log.LogLimiter;
 import io.vertx.core.Context;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;

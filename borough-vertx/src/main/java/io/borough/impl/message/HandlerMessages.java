@@ -1,12 +1,12 @@
 package io.borough.impl.message;
 
 import io.borough.Principal;
-import io.borough.codec.BodyCodec;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;

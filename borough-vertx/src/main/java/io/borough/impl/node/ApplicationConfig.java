@@ -1,7 +1,7 @@
 package io.borough.impl.node;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.log.EscapingLog;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

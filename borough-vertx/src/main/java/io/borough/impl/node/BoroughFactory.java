@@ -1,10 +1,9 @@
 package io.borough.impl.node;
 
 import io.borough.Borough;
-import io.borough.BoroughProvider;
 import io.borough.error.ErrorCode;
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.QuotedPaths;
+import io.borough.impl.file.QuotedPaths;
+import io.borough.impl.log.EscapingLog;
 import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;

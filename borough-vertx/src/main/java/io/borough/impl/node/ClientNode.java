@@ -1,6 +1,5 @@
 package io.borough.impl.node;
 
-import io.borough.ActorCalls;
 import io.borough.Borough;
 import io.borough.Cron;
 import io.borough.Interceptor;
@@ -14,16 +13,17 @@ import io.borough.Turn;
 import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.client.routing.UnreachedLeaders;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.EscapingLog;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.security.NodeCertificates;
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;

@@ -2,9 +2,9 @@ package io.borough.impl.node;
 
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.EscapingLog;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

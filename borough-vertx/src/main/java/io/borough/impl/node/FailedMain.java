@@ -1,7 +1,7 @@
 package io.borough.impl.node;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.log.EscapingLog;
 import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -4,8 +4,8 @@ import static java.util.Map.entry;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.warning.PrivateFields;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.reflect.PrivateFields;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;

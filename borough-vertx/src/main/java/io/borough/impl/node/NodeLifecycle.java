@@ -1,8 +1,8 @@
 package io.borough.impl.node;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.error.Failures;
 import io.borough.info.Health;
 import io.vertx.core.Future;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package io.borough.impl.node;
 
 import io.borough.Payload;
 import io.borough.ServiceActor;
-import io.borough.codec.JsonText;
-import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.client.request.OrderedRequests;
+import io.borough.impl.encoding.JsonText;
+import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.OrderedWriter;
 import io.borough.impl.recording.BatchCall;
 import io.vertx.core.Future;

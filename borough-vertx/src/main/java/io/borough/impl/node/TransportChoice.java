@@ -1,6 +1,6 @@
 package io.borough.impl.node;
 
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.log.EscapingLog;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.options.BoroughOptions;

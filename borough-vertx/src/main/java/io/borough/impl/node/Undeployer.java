@@ -2,7 +2,7 @@ package io.borough.impl.node;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Environment;
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.log.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

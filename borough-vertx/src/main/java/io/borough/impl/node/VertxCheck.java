@@ -2,11 +2,11 @@ package io.borough.impl.node;
 
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.log.LogLimiter;
+import io.borough.impl.reflect.VertxMember;
 import io.borough.impl.transport.bus.HazelcastMember;
 import io.borough.impl.transport.bus.OverHazelcast;
-import io.borough.impl.warning.VertxMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -2,9 +2,9 @@ package io.borough.impl.node;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Environment;
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;

@@ -1,11 +1,11 @@
 package io.borough.impl.payload;
 
 import io.borough.ItemStream;
-import io.borough.codec.JsonValues;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.FedStream;
 import io.borough.impl.flow.QueuedStream;
 import io.borough.impl.flow.Releasable;

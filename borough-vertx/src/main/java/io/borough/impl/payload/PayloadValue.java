@@ -2,10 +2,10 @@ package io.borough.impl.payload;
 
 import io.borough.ItemStream;
 import io.borough.Payload;
-import io.borough.codec.BodyCodec;
-import io.borough.codec.JsonText;
-import io.borough.codec.JsonValues;
 import io.borough.error.HandlerException;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.encoding.JsonText;
+import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.flow.SourceClaim;
 import io.borough.impl.flow.Sources;
 import io.vertx.core.Context;

@@ -1,9 +1,9 @@
 package io.borough.impl.recording;
 
-import io.borough.ActorCalls;
 import io.borough.Borough;
 import io.borough.Shared;
-import io.borough.codec.JsonValues;
+import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.service.StreamTypes;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.ParameterizedType;

@@ -2,9 +2,9 @@ package io.borough.impl.recording;
 
 import io.borough.Shared;
 import io.borough.impl.bytecode.Verdict.Passed;
+import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.service.ServiceProxies;
-import io.borough.impl.warning.ValueWarnings;
 import io.vertx.core.Future;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;

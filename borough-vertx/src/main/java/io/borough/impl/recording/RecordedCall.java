@@ -1,20 +1,20 @@
 package io.borough.impl.recording;
 
-import io.borough.ActorCalls;
-import io.borough.ActorCalls.TurnWrites;
 import io.borough.OutgoingMessage;
 import io.borough.Payload;
 import io.borough.Shared;
 import io.borough.Timer;
 import io.borough.Turn;
-import io.borough.codec.JsonText;
-import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.impl.bytecode.Verdict.Passed;
 import io.borough.impl.codec.Java17Digits;
 import io.borough.impl.codec.MapKeys;
+import io.borough.impl.encoding.JsonText;
+import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.error.Failures;
+import io.borough.impl.service.ActorCalls;
+import io.borough.impl.service.ActorCalls.TurnWrites;
 import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.service.ServiceOperation;
 import io.borough.impl.service.ServiceProxies;

@@ -1,9 +1,9 @@
 package io.borough.impl.recording;
 
-import io.borough.ActorCalls.TurnWrites;
 import io.borough.MessageFailure;
 import io.borough.Question;
 import io.borough.Turn;
+import io.borough.impl.service.ActorCalls.TurnWrites;
 import io.borough.impl.spi.TypedTasks;
 import io.borough.impl.spi.TypedTasks.Callback;
 import io.vertx.core.Future;

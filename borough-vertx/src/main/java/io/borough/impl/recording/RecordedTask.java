@@ -1,12 +1,12 @@
 package io.borough.impl.recording;
 
-import io.borough.ActorCalls.TurnWrites;
 import io.borough.Payload;
 import io.borough.StartedTask;
 import io.borough.TaskFailure;
 import io.borough.Turn;
-import io.borough.codec.JsonText;
+import io.borough.impl.encoding.JsonText;
 import io.borough.impl.recording.CallRecorder.Use;
+import io.borough.impl.service.ActorCalls.TurnWrites;
 import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.spi.TypedTasks;
 import io.borough.impl.spi.TypedTasks.Callback;

@@ -3,7 +3,6 @@ package io.borough.impl.recording;
 import io.borough.BlockingCall;
 import io.borough.BlockingRun;
 import io.borough.Borough;
-import io.borough.ServiceCall;
 import io.borough.impl.recording.CallRecorder.Use;
 import io.borough.impl.service.ServiceOperation;
 import io.borough.impl.service.ServiceProxies.Sender;
@@ -22,10 +21,10 @@ import java.util.function.Function;
  * <p>Thread: any.
  */
 public final class ResultCalls {
-  /** What {@link ServiceCall#plainVoid} returns. It differs by identity from the future of a null result. */
+  /** What {@link DescribedCall#plainVoid} returns. It differs by identity from the future of a null result. */
   private static final Future<Void> VOID = Future.future(promise -> promise.complete());
 
-  /** Implements {@link ServiceCall#plain}. The application's function stays visible, since its class is checked. */
+  /** Implements {@link DescribedCall#plain}. The application's function stays visible, since its class is checked. */
   public record Plain<S, R>(BlockingCall<S, R> call) implements Function<S, Future<R>> {
     @Override
     public Future<R> apply(S service) {
@@ -33,7 +32,7 @@ public final class ResultCalls {
     }
   }
 
-  /** Implements {@link ServiceCall#plainVoid}. */
+  /** Implements {@link DescribedCall#plainVoid}. */
   public record PlainVoid<S>(BlockingRun<S> call) implements Function<S, Future<Void>> {
     @Override
     public Future<Void> apply(S service) {

@@ -1,15 +1,15 @@
 package io.borough.impl.schema;
 
-import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.codec.Codec;
-import io.borough.codec.StateCodecs;
+import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.schema.ActorSchema.Signature;
 import io.borough.impl.schema.Shape.Constants;
 import io.borough.impl.schema.Shape.Container;
 import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.Shape.Simple;
 import io.borough.impl.schema.Shape.Tuple;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.service.StreamTypes;
 import io.borough.impl.spi.NamedTimers;
 import io.borough.options.ActorOptions;

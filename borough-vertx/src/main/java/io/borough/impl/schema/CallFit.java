@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.borough.Payload;
-import io.borough.codec.JsonValues;
+import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.schema.Shape.Cases;
 import io.borough.impl.schema.Shape.Constants;
 import io.borough.impl.schema.Shape.Container;

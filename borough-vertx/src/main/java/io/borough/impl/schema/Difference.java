@@ -1,6 +1,6 @@
 package io.borough.impl.schema;
 
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 
 /**
  * A change between two schemas that can do harm.

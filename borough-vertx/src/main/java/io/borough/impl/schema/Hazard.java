@@ -1,7 +1,7 @@
 package io.borough.impl.schema;
 
 import io.borough.Entry;
-import io.borough.codec.JsonText;
+import io.borough.impl.encoding.JsonText;
 import io.borough.impl.schema.Difference.Kind;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Predicate;

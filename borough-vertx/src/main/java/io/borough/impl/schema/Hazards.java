@@ -1,6 +1,5 @@
 package io.borough.impl.schema;
 
-import io.borough.ActorCalls.DeclaredState;
 import io.borough.codec.Codec;
 import io.borough.impl.schema.ActorSchema.Signature;
 import io.borough.impl.schema.Hazard.Evidence;
@@ -8,6 +7,7 @@ import io.borough.impl.schema.Hazard.Holder;
 import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.ShapeComparison.Effect;
 import io.borough.impl.schema.ShapeComparison.Finding;
+import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -68,7 +68,7 @@ final class JsonShapes {
   private static final int MAX_TYPES = 2_000;
 
   private static final List<String> LIBRARIES =
-      List.of("java.", "javax.", "io.vertx.core.", "com.fasterxml.jackson.", "io.borough.codec.",
+      List.of("java.", "javax.", "io.vertx.core.", "com.fasterxml.jackson.", "io.borough.impl.encoding.",
           JsonMappers.class.getPackageName() + ".");
   private static final Map<Class<?>, Shape> SAME_JSON = Map.of(
       Object.class, Shape.ANY,

@@ -1,13 +1,13 @@
 package io.borough.impl.schema;
 
-import io.borough.ActorCalls.DeclaredState;
 import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.codec.Codec;
-import io.borough.codec.StateCodecs;
-import io.borough.error.Failures;
+import io.borough.impl.codec.ValueWarnings;
+import io.borough.impl.encoding.StateCodecs;
+import io.borough.impl.error.Failures;
 import io.borough.impl.schema.WaivedChanges.Rewrite;
-import io.borough.impl.warning.ValueWarnings;
+import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package io.borough.impl.schema;
 
-import io.borough.ActorCalls;
-import io.borough.ActorCalls.ServedMethod;
 import io.borough.AddedParameter;
 import io.borough.Shared;
 import io.borough.impl.codec.OptionalTypes;
 import io.borough.impl.schema.SchemaComponents.Direction;
+import io.borough.impl.service.ActorCalls;
+import io.borough.impl.service.ActorCalls.ServedMethod;
 import io.borough.impl.service.StreamTypes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;

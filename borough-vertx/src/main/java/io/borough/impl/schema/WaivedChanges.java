@@ -1,10 +1,10 @@
 package io.borough.impl.schema;
 
-import io.borough.ActorCalls.DeclaredState;
 import io.borough.Entry;
 import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.ShapeComparison.Effect;
 import io.borough.impl.schema.ShapeComparison.Finding;
+import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.borough.impl.security;
 
-import io.borough.error.Failures;
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.log.LogLimiter;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;

@@ -1,7 +1,7 @@
 package io.borough.impl.security;
 
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.log.LogLimiter;
 import io.borough.options.SecurityOptions;
 import java.net.Socket;
 import java.security.cert.CertificateException;

@@ -1,7 +1,7 @@
 package io.borough.impl.security;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.text.TextFiles;
+import io.borough.impl.file.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.borough.impl.service;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.borough.Payload;
-import io.borough.codec.BodyCodec;
-import io.borough.codec.JsonText;
-import io.borough.codec.JsonValues;
-import io.borough.error.Failures;
 import io.borough.impl.codec.BusTypes;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.encoding.JsonText;
+import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.error.Failures;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -1,13 +1,13 @@
 package io.borough.impl.service;
 
 import io.borough.Payload;
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.codec.Elements;
 import io.borough.impl.codec.ServiceExceptions;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.error.Failures;
 import io.borough.impl.service.GeneratedHandlers.Generated;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;

@@ -1,13 +1,13 @@
 package io.borough.impl.service;
 
 import io.borough.Payload;
-import io.borough.codec.JsonText;
-import io.borough.codec.JsonValues;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.codec.DataObjects;
 import io.borough.impl.codec.Elements;
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.encoding.JsonText;
+import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.log.LogLimiter;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

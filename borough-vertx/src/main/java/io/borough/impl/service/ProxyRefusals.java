@@ -1,7 +1,7 @@
 package io.borough.impl.service;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.NamePattern;
 import java.lang.reflect.Method;
 import java.util.Arrays;

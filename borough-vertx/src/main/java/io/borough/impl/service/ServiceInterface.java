@@ -1,16 +1,15 @@
 package io.borough.impl.service;
 
-import io.borough.ActorCalls;
 import io.borough.Channel;
 import io.borough.Internal;
 import io.borough.ServiceActor;
 import io.borough.Shared;
-import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.codec.AsyncKind;
 import io.borough.impl.codec.DataObjects;
-import io.borough.impl.warning.ValueWarnings;
+import io.borough.impl.codec.ValueWarnings;
+import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.streams.ReadStream;

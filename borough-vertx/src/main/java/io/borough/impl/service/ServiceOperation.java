@@ -1,11 +1,10 @@
 package io.borough.impl.service;
 
-import io.borough.ActorCalls;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.RejectedException;
+import io.borough.impl.error.Failures;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;

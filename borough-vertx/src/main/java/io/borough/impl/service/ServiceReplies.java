@@ -2,10 +2,10 @@ package io.borough.impl.service;
 
 import io.borough.ItemStream;
 import io.borough.Payload;
-import io.borough.codec.JsonText;
-import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.encoding.JsonText;
+import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.error.Failures;
 import io.borough.impl.payload.JsonLines;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;

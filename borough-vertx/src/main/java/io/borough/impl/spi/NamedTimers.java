@@ -5,7 +5,7 @@ import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Timer;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;

@@ -1,7 +1,7 @@
 package io.borough.impl.transport;
 
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.log.LogLimiter;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
 import io.vertx.core.Future;

@@ -1,8 +1,8 @@
 package io.borough.impl.view;
 
+import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.RowShapes;
-import io.borough.impl.warning.ValueWarnings;
 import io.borough.info.ViewInfo;
 import io.vertx.core.buffer.Buffer;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.OldForms;
 import io.borough.impl.spi.RangedViewFunction;

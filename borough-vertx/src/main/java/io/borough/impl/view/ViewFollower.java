@@ -1,6 +1,5 @@
 package io.borough.impl.view;
 
-import io.borough.ActorCalls;
 import io.borough.Change;
 import io.borough.ChangeCursor;
 import io.borough.ChangeOptions;
@@ -15,11 +14,12 @@ import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.log.LogLimiter;
 import io.borough.impl.message.feed.SnapshotProgress;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.schema.OldForms;
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.info.ViewInfo;
 import io.vertx.core.AsyncResult;

@@ -3,7 +3,7 @@ package io.borough.impl.view;
 import io.borough.ChangeCursor;
 import io.borough.Entry;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.feed.SnapshotProgress;
 import io.borough.info.ViewInfo;
 import io.vertx.core.buffer.Buffer;

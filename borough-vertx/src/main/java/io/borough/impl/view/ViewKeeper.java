@@ -2,13 +2,13 @@ package io.borough.impl.view;
 
 import io.borough.Entry;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.log.LogLimiter;
 import io.borough.impl.message.StatusMessages.KeeperLag;
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.LogLimiter;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.time.Duration;

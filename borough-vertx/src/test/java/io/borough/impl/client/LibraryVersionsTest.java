@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Payload;
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;

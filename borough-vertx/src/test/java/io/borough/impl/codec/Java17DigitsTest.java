@@ -2,8 +2,8 @@ package io.borough.impl.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.ServiceCall;
 import io.borough.codec.Codec;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -57,7 +57,7 @@ class Java17DigitsTest {
 
   @Test
   void aCallKeepsTheDigitsOfObjectsThatItsFunctionChangesLater() {
-    ServiceCall<Void> call = ServiceCall.of(Scale.class, scale -> {
+    DescribedCall<Void> call = DescribedCall.of(Scale.class, scale -> {
       List<Double> masses = new ArrayList<>(List.of(2e23));
       Future<Void> weighed = scale.weigh(masses);
       masses.set(0, 1.5);

@@ -1,15 +1,14 @@
 package io.borough.impl.recording;
 
-import static io.borough.ServiceCall.plain;
+import static io.borough.impl.recording.DescribedCall.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.borough.BlockingCall;
-import io.borough.ServiceCall;
 import io.borough.error.HandlerException;
+import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.spi.TypedTasks.Callback;
-import io.borough.impl.warning.ValueWarnings;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -106,12 +105,12 @@ class RecordingFunctionsTest {
     assertThat(warnings).isEmpty();
   }
 
-  private static <R> ServiceCall<R> step(BlockingCall<Bank, R> function) {
-    return ServiceCall.of(Bank.class, plain(function));
+  private static <R> DescribedCall<R> step(BlockingCall<Bank, R> function) {
+    return DescribedCall.of(Bank.class, plain(function));
   }
 
-  private static ServiceCall<?> message(Consumer<Bank> function) {
-    return ServiceCall.ofAny(Bank.class, function);
+  private static DescribedCall<?> message(Consumer<Bank> function) {
+    return DescribedCall.ofAny(Bank.class, function);
   }
 
   private static <O> Callback callback(Class<O> outcome, BiConsumer<Bank, O> function) {
@@ -371,7 +370,7 @@ class RecordingFunctionsTest {
   @Test
   void aComparisonWithTrueGivesTheResultAndFalseForNull() {
     for (int i = 0; i < 2; i++) { // the second verdict is a remembered one
-      ServiceCall<Boolean> boxed = step(bank -> Boolean.TRUE.equals(bank.isOpen()));
+      DescribedCall<Boolean> boxed = step(bank -> Boolean.TRUE.equals(bank.isOpen()));
       assertThat(boxed.readResult(Buffer.buffer("true"))).isTrue();
       assertThat(boxed.readResult(Buffer.buffer("false"))).isFalse();
       assertThat(boxed.asCalled().readResult(Buffer.buffer("null"))).isFalse();
@@ -449,7 +448,7 @@ class RecordingFunctionsTest {
         f -> catchThrowable(() -> f.await()));
     for (Consumer<Future<String>> use : uses) {
       refusesMessage(bank -> use.accept(bank.find()));
-      refuses(() -> ServiceCall.of(Bank.class, bank -> {
+      refuses(() -> DescribedCall.of(Bank.class, bank -> {
         Future<String> found = bank.find();
         use.accept(found);
         return found;
@@ -485,7 +484,7 @@ class RecordingFunctionsTest {
       takeWarning("on the future");
     }
     assertThat(stored).isOne();
-    assertThatThrownBy(() -> ServiceCall.of(Bank.class, bank -> bank.find().map(String::trim)))
+    assertThatThrownBy(() -> DescribedCall.of(Bank.class, bank -> bank.find().map(String::trim)))
         .hasMessageContaining("as it is");
     takeWarning("calls map");
   }
@@ -511,14 +510,14 @@ class RecordingFunctionsTest {
   @Test
   void theRefusalOfAWrongKindOfCallNamesTheRightOnes() {
     assertThatThrownBy(() -> step(Bank::find)).hasMessageContaining("takes call, ask or callTask");
-    assertThatThrownBy(() -> ServiceCall.of(Bank.class, ServiceCall.plainVoid(Bank::count)))
+    assertThatThrownBy(() -> DescribedCall.of(Bank.class, DescribedCall.plainVoid(Bank::count)))
         .hasMessageContaining("takes callPlain, askPlain or callBlockingTask");
   }
 
   @Test
   void aRefusalFitsTheMethodsResult() {
     assertThatThrownBy(() -> step(bank -> (int) bank.owed())).hasMessageContaining("as it is. The function only");
-    assertThatThrownBy(() -> ServiceCall.of(Bank.class, ServiceCall.plainVoid(bank -> {
+    assertThatThrownBy(() -> DescribedCall.of(Bank.class, DescribedCall.plainVoid(bank -> {
       try {
         bank.pay(1);
       } catch (HandlerException e) {
@@ -583,7 +582,7 @@ class RecordingFunctionsTest {
       }
     }) {
       Consumer<Till> inner = (Consumer<Till>) loader.loadClass(Deployed.class.getName()).getConstructor().newInstance();
-      ServiceCall.ofAny(Till.class, till -> inner.accept(till));
+      DescribedCall.ofAny(Till.class, till -> inner.accept(till));
       return new WeakReference<>(loader);
     }
   }
@@ -642,7 +641,7 @@ class RecordingFunctionsTest {
 
   @Test
   void aValueOfTheFunctionsOwnIsNotTakenForThePlaceholder() {
-    ServiceCall<Boolean> call = step(bank -> {
+    DescribedCall<Boolean> call = step(bank -> {
       bank.tryPay(5);
       return true;
     });
@@ -656,7 +655,7 @@ class RecordingFunctionsTest {
     Iterator<Long> amounts = List.of(1L, 2L).iterator();
     for (long round = 1; round <= 2; round++) {
       boolean first = round == 1;
-      ServiceCall<Boolean> call = step(bank -> {
+      DescribedCall<Boolean> call = step(bank -> {
         boolean paid = bank.tryPay(amounts.next());
         stored++;
         return paid;
@@ -681,8 +680,8 @@ class RecordingFunctionsTest {
       return null;
     });
     step(bank -> Objects.requireNonNull(bank.owed()));
-    ServiceCall.of(Bank.class, bank -> Objects.requireNonNull(bank.find()));
-    ServiceCall.of(Bank.class, bank -> Future.succeededFuture(bank.owed()));
+    DescribedCall.of(Bank.class, bank -> Objects.requireNonNull(bank.find()));
+    DescribedCall.of(Bank.class, bank -> Future.succeededFuture(bank.owed()));
   }
 
   @Test

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.borough.ServiceActor;
-import io.borough.codec.JsonValues;
+import io.borough.impl.encoding.JsonValues;
 import io.borough.options.ActorOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;

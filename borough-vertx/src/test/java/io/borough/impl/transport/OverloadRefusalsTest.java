@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.StatusMessages.RefusalCount;
 import io.borough.testing.UnitTest;
 import java.util.concurrent.TimeUnit;

@@ -4,10 +4,10 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;

@@ -1,8 +1,6 @@
 package io.borough.examples.cluster;
 
-import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.vertx.core.Future;
@@ -80,7 +78,7 @@ final class Writer {
     long begun = System.nanoTime();
     door.put(entries.partition(), entries.key(number), entries.value(number)).onComplete(
         written -> acknowledged(number, begun),
-        cause -> notAcknowledged(Failures.of(cause)));
+        this::notAcknowledged);
   }
 
   private void acknowledged(int number, long begun) {
@@ -95,7 +93,7 @@ final class Writer {
     }
   }
 
-  private void notAcknowledged(BoroughException cause) {
+  private void notAcknowledged(Throwable cause) {
     if (cause instanceof UnavailableException) {
       writes.refused(); // nothing happened: the same entry again
       goOn(RETRY_MS);
@@ -111,7 +109,7 @@ final class Writer {
     long begun = System.nanoTime();
     door.get(entries.partition(), entries.key(number)).onComplete(
         read -> read(number, begun, read),
-        cause -> notRead(Failures.of(cause)));
+        this::notRead);
   }
 
   private void read(int number, long begun, Buffer read) {
@@ -125,7 +123,7 @@ final class Writer {
     goOn(pauseMs);
   }
 
-  private void notRead(BoroughException cause) {
+  private void notRead(Throwable cause) {
     if (cause instanceof UnavailableException) {
       reads.refused();
       goOn(RETRY_MS);

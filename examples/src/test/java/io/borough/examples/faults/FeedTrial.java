@@ -12,7 +12,7 @@ import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.verticles.kit.Pace;
 import io.borough.verticles.kit.history.Mirror;
 import io.vertx.core.Future;

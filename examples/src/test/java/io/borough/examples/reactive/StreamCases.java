@@ -233,7 +233,7 @@ final class StreamCases {
   /** Only a route makes this stream, and it gives it to no code of an application. */
   private ReadStream<?> clientBytes() {
     try {
-      Class<?> type = Class.forName("io.borough.impl.http.ClientBytes");
+      Class<?> type = Class.forName("io.borough.impl.http.memory.ClientBytes");
       Constructor<?> constructor = type.getDeclaredConstructor(Context.class, IntConsumer.class);
       Method add = type.getDeclaredMethod("add", Buffer.class);
       Method complete = type.getDeclaredMethod("complete");

@@ -9,7 +9,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.impl.async.NettyChannels;
-import io.borough.impl.http.SocketPings;
+import io.borough.impl.http.socket.SocketPings;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Deploy;
 import io.borough.testing.Futures;

@@ -1,6 +1,5 @@
 package io.borough.verticles.actor.data;
 
-import io.borough.ActorCalls.TurnWrites;
 import io.borough.OutgoingMessage;
 import io.borough.Payload;
 import io.borough.ServiceActor;
@@ -19,6 +18,7 @@ import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.outbox.OutboxMessages.DueMessage;
 import io.borough.impl.probe.Probes;
+import io.borough.impl.service.ActorCalls.TurnWrites;
 import io.borough.impl.spi.TypedTasks.Callback;
 import io.borough.impl.spi.TypedTasks.Started;
 import io.borough.impl.topology.PartitionHash;

@@ -6,7 +6,7 @@ import io.borough.ScanOptions;
 import io.borough.TypedEntry;
 import io.borough.TypedReadTurn;
 import io.borough.codec.Codec;
-import io.borough.codec.StateCodecs;
+import io.borough.impl.encoding.StateCodecs;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;

@@ -1,6 +1,5 @@
 package io.borough.verticles.actor.data;
 
-import io.borough.ActorCalls.TurnWrites;
 import io.borough.KeyRange;
 import io.borough.Payload;
 import io.borough.Principal;
@@ -9,7 +8,6 @@ import io.borough.TypedTurn;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.sweep.StoredVersion;
@@ -17,10 +15,12 @@ import io.borough.impl.client.write.BatchClient;
 import io.borough.impl.client.write.LateWrites;
 import io.borough.impl.client.write.Overlay;
 import io.borough.impl.command.Command;
+import io.borough.impl.error.Failures;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.probe.Probes;
+import io.borough.impl.service.ActorCalls.TurnWrites;
 import io.borough.impl.spi.KeyUpdates;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.AsyncResult;

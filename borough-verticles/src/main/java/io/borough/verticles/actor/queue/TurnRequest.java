@@ -1,8 +1,8 @@
 package io.borough.verticles.actor.queue;
 
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.MigrateRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;

@@ -2,9 +2,9 @@ package io.borough.verticles.actor.reply;
 
 import io.borough.Principal;
 import io.borough.ServiceActor;
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;

@@ -1,10 +1,10 @@
 package io.borough.verticles.actor.reply;
 
 import io.borough.ServiceActor;
-import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.command.Command.Mutation.StoreReply;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;

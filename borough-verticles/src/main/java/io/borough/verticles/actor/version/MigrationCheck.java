@@ -1,22 +1,22 @@
 package io.borough.verticles.actor.version;
 
-import io.borough.ActorCalls.DeclaredState;
 import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.Listing;
 import io.borough.ScanOptions;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.sweep.StoredVersion;
 import io.borough.impl.client.sweep.StoredVersion.Origin;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.error.Failures;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.OldForms;
 import io.borough.impl.schema.WaivedChanges;
 import io.borough.impl.schema.WaivedChanges.Rewrite;
+import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.borough.impl.spi.DecodedEntries;
 import io.borough.verticles.actor.data.TurnData;
 import io.vertx.core.Future;

@@ -2,10 +2,10 @@ package io.borough.verticles.actor.version;
 
 import io.borough.error.BoroughException;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.log.LogLimiter;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.schema.OldForms;
-import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;

@@ -1,7 +1,7 @@
 package io.borough.verticles.backup.store;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.text.QuotedPaths;
+import io.borough.impl.file.QuotedPaths;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

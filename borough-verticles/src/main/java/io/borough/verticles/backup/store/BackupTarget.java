@@ -4,8 +4,8 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Environment;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;

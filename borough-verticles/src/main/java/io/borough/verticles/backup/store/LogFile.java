@@ -2,7 +2,7 @@ package io.borough.verticles.backup.store;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.ShardId;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

@@ -2,7 +2,7 @@ package io.borough.verticles.backup.store;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.stream.Digests;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;

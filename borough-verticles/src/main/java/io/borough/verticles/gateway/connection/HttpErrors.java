@@ -2,7 +2,7 @@ package io.borough.verticles.gateway.connection;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;

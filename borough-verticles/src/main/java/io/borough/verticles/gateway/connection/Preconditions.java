@@ -1,7 +1,7 @@
 package io.borough.verticles.gateway.connection;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.http.EntityTags;
+import io.borough.impl.http.blob.EntityTags;
 import io.borough.verticles.gateway.route.GatewayNode;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;

@@ -1,10 +1,10 @@
 package io.borough.verticles.gateway.flow;
 
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.error.Failures;
 import io.borough.impl.http.ConnectionFailure;
 import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.impl.memory.ByteBudget;

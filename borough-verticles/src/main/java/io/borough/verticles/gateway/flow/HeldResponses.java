@@ -1,9 +1,9 @@
 package io.borough.verticles.gateway.flow;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
 import io.borough.impl.async.ForcedClose;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.error.Failures;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Reservation;
 import io.borough.verticles.gateway.connection.HttpErrors;

@@ -2,8 +2,8 @@ package io.borough.verticles.gateway.flow;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.http.ConnectionFailure;
 import io.borough.verticles.gateway.syntax.BodyDigests;

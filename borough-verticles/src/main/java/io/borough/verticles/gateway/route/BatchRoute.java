@@ -4,7 +4,7 @@ import io.borough.KeyRange;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.options.OptionValues;
+import io.borough.impl.options.OptionValues;
 import io.borough.verticles.gateway.connection.HttpExchange;
 import io.borough.verticles.gateway.connection.HttpResponses;
 import io.borough.verticles.gateway.flow.BodyReader;

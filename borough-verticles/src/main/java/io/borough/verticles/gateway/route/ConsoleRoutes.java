@@ -1,7 +1,7 @@
 package io.borough.verticles.gateway.route;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.http.EntityTags;
+import io.borough.impl.http.blob.EntityTags;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.connection.HttpExchange;
 import io.borough.verticles.gateway.connection.HttpResponses;

@@ -5,7 +5,7 @@ import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.http.EntityTags;
+import io.borough.impl.http.blob.EntityTags;
 import io.borough.options.ReadOptions;
 import io.borough.verticles.gateway.connection.HttpExchange;
 import io.borough.verticles.gateway.connection.HttpResponses;

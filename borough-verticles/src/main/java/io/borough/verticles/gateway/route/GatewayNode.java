@@ -1,11 +1,11 @@
 package io.borough.verticles.gateway.route;
 
-import io.borough.ActorCalls.DeclaredState;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.borough.impl.view.Views;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;

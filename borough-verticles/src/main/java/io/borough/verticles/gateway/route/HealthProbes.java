@@ -1,7 +1,7 @@
 package io.borough.verticles.gateway.route;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.info.Health;
 import io.borough.info.Health.Check;
 import io.borough.verticles.gateway.connection.HttpResponses;

@@ -2,7 +2,7 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.http.FeedResponse;
+import io.borough.impl.http.feed.FeedResponse;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.LastingGrant;
 import io.borough.verticles.access.Permission;

@@ -1,11 +1,11 @@
 package io.borough.verticles.gateway.route;
 
 import io.borough.Payload;
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
-import io.borough.impl.http.PassedHeaders;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.error.Failures;
+import io.borough.impl.http.route.PassedHeaders;
 import io.borough.impl.stream.InboundStream;
 import io.borough.verticles.gateway.connection.HttpExchange;
 import io.borough.verticles.gateway.flow.HeldResponses;

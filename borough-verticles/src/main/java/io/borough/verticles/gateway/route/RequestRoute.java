@@ -1,15 +1,15 @@
 package io.borough.verticles.gateway.route;
 
-import io.borough.ActorCalls;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
-import io.borough.impl.http.PassedHeaders;
 import io.borough.impl.http.UnreadBodyDrain;
+import io.borough.impl.http.route.PassedHeaders;
 import io.borough.impl.intercept.TraceHeaders;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.service.ActorCalls;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.gateway.connection.HttpExchange;
 import io.borough.verticles.gateway.flow.BodyReader;

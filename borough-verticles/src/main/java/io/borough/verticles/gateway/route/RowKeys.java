@@ -1,8 +1,8 @@
 package io.borough.verticles.gateway.route;
 
 import io.borough.codec.Codec;
-import io.borough.codec.JsonValues;
-import io.borough.codec.StateCodecs;
+import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.encoding.StateCodecs;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.http.FeedResponse;
-import io.borough.impl.http.StateResponse;
+import io.borough.impl.http.feed.FeedResponse;
+import io.borough.impl.http.feed.StateResponse;
 import io.borough.info.RingInfo;
 import io.borough.verticles.access.LastingGrant;
 import io.borough.verticles.access.Permission;

@@ -1,10 +1,10 @@
 package io.borough.verticles.gateway.syntax;
 
 import io.borough.ServiceActor;
-import io.borough.codec.JsonText;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
-import io.borough.impl.text.JsonLimits;
+import io.borough.impl.codec.JsonLimits;
+import io.borough.impl.encoding.JsonText;
+import io.borough.impl.error.Failures;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;

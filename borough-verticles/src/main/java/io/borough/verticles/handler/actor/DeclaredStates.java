@@ -1,9 +1,9 @@
 package io.borough.verticles.handler.actor;
 
-import io.borough.ActorCalls.DeclaredState;
 import io.borough.codec.Codec;
-import io.borough.codec.StateCodecs;
 import io.borough.error.ErrorCode;
+import io.borough.impl.encoding.StateCodecs;
+import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.borough.impl.topology.NamePattern;
 import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.Deployment.Actors;

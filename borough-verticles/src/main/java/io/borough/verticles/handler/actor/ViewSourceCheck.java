@@ -1,8 +1,8 @@
 package io.borough.verticles.handler.actor;
 
-import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.ViewFunction;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.topology.NamePattern;
 import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.DeploymentRegistry;

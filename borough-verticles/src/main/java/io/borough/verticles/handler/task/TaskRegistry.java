@@ -1,11 +1,11 @@
 package io.borough.verticles.handler.task;
 
-import io.borough.ActorCalls;
 import io.borough.Payload;
 import io.borough.Task;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.client.task.TaskRules;
+import io.borough.impl.error.Failures;
+import io.borough.impl.service.ActorCalls;
 import io.borough.impl.spi.BlockingFunction;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.statemachine.task.TaskInterface;

@@ -1,6 +1,7 @@
 package io.borough.verticles.node.links;
 
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.log.LogLimiter;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.StatusMessages.NetworkFigures;
@@ -8,7 +9,6 @@ import io.borough.impl.message.StatusMessages.StatusRequest;
 import io.borough.impl.message.StatusMessages.UnreachedNode;
 import io.borough.impl.node.VertxCheck;
 import io.borough.impl.node.VertxFacts;
-import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;

@@ -2,8 +2,8 @@ package io.borough.verticles.raft.group;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RaftRole;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;

@@ -1,7 +1,7 @@
 package io.borough.verticles.raft.peer;
 
+import io.borough.impl.log.LogLimiter;
 import io.borough.impl.security.NodeCertificates;
-import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.folder.RemovalFloors;

@@ -2,7 +2,7 @@ package io.borough.verticles.raft.server;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import java.util.UUID;
 import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.protocol.RaftClientReply;

@@ -2,7 +2,7 @@ package io.borough.verticles.raft.server;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.append.SharedStreams;

@@ -1,6 +1,6 @@
 package io.borough.verticles.raft.server;
 
-import io.borough.impl.warning.PrivateFields;
+import io.borough.impl.reflect.PrivateFields;
 import io.borough.verticles.logging.EscapingLogger;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;

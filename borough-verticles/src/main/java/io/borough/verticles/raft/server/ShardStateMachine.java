@@ -3,8 +3,8 @@ package io.borough.verticles.raft.server;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.error.Failures;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;

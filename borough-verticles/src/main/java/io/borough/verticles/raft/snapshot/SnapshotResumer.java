@@ -2,12 +2,12 @@ package io.borough.verticles.raft.snapshot;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.LogLimiter;
 import io.borough.impl.message.RaftMessages.SnapshotFile;
 import io.borough.impl.message.RaftMessages.SnapshotPart;
 import io.borough.impl.message.RaftMessages.SnapshotPartsReply;
 import io.borough.impl.message.RaftMessages.SnapshotPartsRequest;
-import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;

@@ -1,9 +1,9 @@
 package io.borough.verticles.shard.erasure;
 
-import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.erasure.OpenErasure;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.PurgeReason;
 import io.borough.impl.message.erasure.PurgeMessages.PurgeRequest;

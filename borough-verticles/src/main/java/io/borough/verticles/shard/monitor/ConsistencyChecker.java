@@ -1,6 +1,6 @@
 package io.borough.verticles.shard.monitor;
 
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.RaftMessages.DigestsReply;

@@ -1,7 +1,7 @@
 package io.borough.verticles.shard.monitor;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.ReachReply;
 import io.borough.impl.message.RaftMessages.ReachRequest;

@@ -1,7 +1,7 @@
 package io.borough.verticles.shard.monitor;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftMessages.ReplicaRequest;
 import io.borough.impl.topology.BusId;

@@ -1,11 +1,11 @@
 package io.borough.verticles.shard.outbox;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.outbox.MessageFloor;
 import io.borough.impl.command.outbox.OutboxSweep;
 import io.borough.impl.command.outbox.OutboxSweep.Mark;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.outbox.OutboxMessages.FloorRequest;
 import io.borough.impl.message.outbox.OutboxMessages.QueueName;
 import io.borough.impl.message.outbox.OutboxMessages.StoredMark;

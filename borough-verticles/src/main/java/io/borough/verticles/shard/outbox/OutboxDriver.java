@@ -1,10 +1,10 @@
 package io.borough.verticles.shard.outbox;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.outbox.OutboxListMessages.QueueAges;
 import io.borough.impl.message.outbox.OutboxMessages.DueReleased;

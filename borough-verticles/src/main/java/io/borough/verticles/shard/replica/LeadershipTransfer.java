@@ -1,8 +1,8 @@
 package io.borough.verticles.shard.replica;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Backoff;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.transport.Messenger;

@@ -2,8 +2,8 @@ package io.borough.verticles.shard.replica;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Scheduler;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.CloseGroup;
 import io.borough.impl.message.RaftMessages.OpenGroup;

@@ -1,6 +1,6 @@
 package io.borough.verticles.shard.replica;
 
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

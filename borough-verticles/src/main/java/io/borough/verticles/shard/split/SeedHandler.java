@@ -1,8 +1,8 @@
 package io.borough.verticles.shard.split;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.SplitMessages.CheckRoom;
 import io.borough.impl.message.SplitMessages.PrepareSeed;

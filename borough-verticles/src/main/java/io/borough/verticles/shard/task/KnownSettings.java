@@ -1,10 +1,10 @@
 package io.borough.verticles.shard.task;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.task.TaskSettings;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.LogLimiter;
 import io.borough.info.TaskLimits.Limits;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;

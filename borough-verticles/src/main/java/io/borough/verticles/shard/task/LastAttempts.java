@@ -1,8 +1,8 @@
 package io.borough.verticles.shard.task;
 
 import io.borough.Partition;
-import io.borough.error.Failures;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.LogLimiter;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -3,11 +3,11 @@ package io.borough.verticles.shard.task;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.TaskResult;
-import io.borough.error.Failures;
 import io.borough.error.RetryLater;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.TaskChange;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.task.TaskMessages.DueTask;
 import io.borough.impl.message.task.TaskMessages.StoredTask;
 import io.borough.impl.message.task.TaskMessages.TaskPosition;

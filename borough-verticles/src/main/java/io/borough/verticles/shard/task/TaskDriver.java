@@ -1,11 +1,11 @@
 package io.borough.verticles.shard.task;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.client.task.TaskRules;
+import io.borough.impl.error.Failures;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StorageMessages.ReadRequest;

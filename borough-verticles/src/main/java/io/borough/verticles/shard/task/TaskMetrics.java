@@ -1,9 +1,9 @@
 package io.borough.verticles.shard.task;
 
 import io.borough.Timer;
+import io.borough.impl.log.LogLimiter;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.task.TaskMessages.StoredTask;
-import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;

@@ -1,10 +1,10 @@
 package io.borough.verticles.statemachine.task;
 
-import io.borough.ActorCalls;
-import io.borough.ActorCalls.ServedMethod;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.client.task.TaskRules;
+import io.borough.impl.error.Failures;
+import io.borough.impl.service.ActorCalls;
+import io.borough.impl.service.ActorCalls.ServedMethod;
 import io.borough.options.TaskOptions;
 import io.vertx.core.Future;
 import java.lang.invoke.MethodType;

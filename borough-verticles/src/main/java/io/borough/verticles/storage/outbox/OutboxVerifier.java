@@ -3,9 +3,9 @@ package io.borough.verticles.storage.outbox;
 import static io.borough.verticles.storage.rocks.RocksFailures.require;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.client.outbox.StoredMessage;
 import io.borough.impl.command.OutboxChange;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.statemachine.outbox.OutboxTotals;
 import io.borough.verticles.storage.format.KeyLayout;

@@ -1,7 +1,7 @@
 package io.borough.verticles.storage.rocks;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 

@@ -20,7 +20,7 @@ import io.borough.ViewRow;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.warning.ValueWarnings;
+import io.borough.impl.codec.ValueWarnings;
 import io.borough.testing.NodeTest;
 import io.borough.testing.Trials;
 import io.vertx.core.Future;

@@ -1,7 +1,7 @@
 package io.borough.verticles.cluster.values;
 
-import static io.borough.ServiceCall.plain;
-import static io.borough.ServiceCall.plainVoid;
+import static io.borough.impl.recording.DescribedCall.plain;
+import static io.borough.impl.recording.DescribedCall.plainVoid;
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,13 +12,13 @@ import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ServiceActor;
-import io.borough.ServiceCall;
 import io.borough.Shared;
 import io.borough.Table;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.ActorSchemas;
 import io.borough.impl.schema.Difference;
@@ -269,9 +269,9 @@ public class PlainResultsTest {
       assertThat(failure(call("till/wrong", each)).code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     }
     assertThat(till("till/wrong").add(0)).isZero();
-    assertThatThrownBy(() -> ServiceCall.of(Till.class, plain(till -> till.add(1) + 1)))
+    assertThatThrownBy(() -> DescribedCall.of(Till.class, plain(till -> till.add(1) + 1)))
         .hasMessageContaining("result of Till.add as it is");
-    assertThatThrownBy(() -> ServiceCall.of(Till.class, plainVoid(till -> till.add(1))))
+    assertThatThrownBy(() -> DescribedCall.of(Till.class, plainVoid(till -> till.add(1))))
         .hasMessageContaining("result of Till.add as it is");
   }
 

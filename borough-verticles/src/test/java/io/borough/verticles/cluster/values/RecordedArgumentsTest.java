@@ -1,14 +1,14 @@
 package io.borough.verticles.cluster.values;
 
-import static io.borough.ServiceCall.plainVoid;
+import static io.borough.impl.recording.DescribedCall.plainVoid;
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.MessageFailure;
 import io.borough.ServiceActor;
-import io.borough.ServiceCall;
 import io.borough.Turn;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.Futures;
@@ -73,7 +73,7 @@ class RecordedArgumentsTest {
       turn.runBlockingTask("pay", Payer.class, payer -> pay(payer, "task"))
           .onSuccess(Bank.class, (Bank bank) -> pay(bank, "callback"));
       turn.ask(Bank.class, "payroll/other", plainVoid(bank -> pay(bank, "question")));
-      turn.ask(Bank.class, "payroll/other", ServiceCall.plain(Bank::count)).onSuccess(Bank.class, (bank, count) -> {
+      turn.ask(Bank.class, "payroll/other", DescribedCall.plain(Bank::count)).onSuccess(Bank.class, (bank, count) -> {
         List<String> batch = new ArrayList<>(NAMES);
         bank.counted(count, batch);
         batch.clear();
@@ -165,7 +165,7 @@ class RecordedArgumentsTest {
   @Test
   void aDescriptionKeepsTheArgumentsOfItsCallAndAlsoShowsTheirObjectsAsTheyAreNow() {
     Map<String, Integer> sums = new HashMap<>(Map.of("ann", 1));
-    ServiceCall<?> call = ServiceCall.ofAny(Bank.class, bank -> {
+    DescribedCall<?> call = DescribedCall.ofAny(Bank.class, bank -> {
       bank.book(sums);
       sums.put("bob", 2);
     });

@@ -1,6 +1,6 @@
 package io.borough.verticles.cluster.values;
 
-import static io.borough.ServiceCall.plain;
+import static io.borough.impl.recording.DescribedCall.plain;
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.http.EntityTags;
+import io.borough.impl.http.blob.EntityTags;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
 import java.util.List;

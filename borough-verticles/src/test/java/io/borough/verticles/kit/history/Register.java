@@ -5,7 +5,7 @@ import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.kit.history.Operation.Kind;
 import io.vertx.core.Future;

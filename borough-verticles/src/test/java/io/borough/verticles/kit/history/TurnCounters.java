@@ -10,7 +10,7 @@ import io.borough.ReadTurn;
 import io.borough.Subscribers;
 import io.borough.Turn;
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.kit.Pace;
 import io.vertx.core.Future;

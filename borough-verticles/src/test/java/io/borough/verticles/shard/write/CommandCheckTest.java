@@ -3,7 +3,6 @@ package io.borough.verticles.shard.write;
 import static io.borough.testing.Ids.busId;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
@@ -15,6 +14,7 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.WriteId;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.FeatureLevel;

@@ -3,7 +3,7 @@ package io.borough.verticles.simulation.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.BusId;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.simulation.loop.World;

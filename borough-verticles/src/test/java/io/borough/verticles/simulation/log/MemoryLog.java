@@ -2,8 +2,8 @@ package io.borough.verticles.simulation.log;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.command.erasure.OpenErasure;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.RingNode;
 import io.borough.verticles.entry.EntryDate;
 import io.borough.verticles.entry.LogEntry;

@@ -7,7 +7,7 @@ import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.WriteBatch;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -3,7 +3,7 @@ package io.borough.verticles.bench;
 import io.borough.Borough;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

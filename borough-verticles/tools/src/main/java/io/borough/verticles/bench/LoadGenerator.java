@@ -1,7 +1,7 @@
 package io.borough.verticles.bench;
 
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

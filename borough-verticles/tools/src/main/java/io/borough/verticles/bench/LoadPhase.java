@@ -1,8 +1,8 @@
 package io.borough.verticles.bench;
 
-import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -2,7 +2,7 @@ package io.borough.verticles.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import java.io.OutputStream;
 import java.io.PrintStream;
 

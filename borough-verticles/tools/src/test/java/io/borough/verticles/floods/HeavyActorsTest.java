@@ -12,7 +12,7 @@ import io.borough.Turn;
 import io.borough.Value;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.LongTest;

@@ -1,7 +1,7 @@
 package io.borough.verticles.floods;
 
 import io.borough.Borough;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.borough.workflows.impl;
 
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * What a task or a call is asked to do, in the form in which two replays compare it.
  *
  * @param partition the receiver of a call, or null
- * @param json the {@link ServiceCall#normalizedArguments normalized} arguments
+ * @param json the {@link DescribedCall#normalizedArguments normalized} arguments
  * @param digest of the method's name, the receiver and the arguments
  * @param source null unless its objects are immutable and small
  */
@@ -31,7 +31,7 @@ public record Arguments(String partition, Buffer json, String digest, Source sou
    * @param times that the digest leaves out, because they differ after a restore and in another order of steps
    * @param former is returned if it has the same source; may be null
    */
-  public static Arguments of(ServiceCall<?> call, String partition, List<Instant> times, Arguments former) {
+  public static Arguments of(DescribedCall<?> call, String partition, List<Instant> times, Arguments former) {
     Source source = new Source(call.method(), partition, call.argumentObjects(), times);
     if (former != null && source.equals(former.source)) {
       return former;
@@ -56,7 +56,7 @@ public record Arguments(String partition, Buffer json, String digest, Source sou
    *
    * @param stored may have nulls
    */
-  public Arguments orOfJava17(ServiceCall<?> call, List<Instant> times, Stream<String> stored) {
+  public Arguments orOfJava17(DescribedCall<?> call, List<Instant> times, Stream<String> stored) {
     Arguments former = null;
     for (String each : (Iterable<String>) stored::iterator) {
       if (digest.equals(each)) {
@@ -84,8 +84,8 @@ public record Arguments(String partition, Buffer json, String digest, Source sou
     Future<Void> encode(Object value);
   }
 
-  public static <T> ServiceCall<Void> callWith(T value) {
-    return ServiceCall.of(Encoder.class, encoder -> encoder.encode(value)).asCalled();
+  public static <T> DescribedCall<Void> callWith(T value) {
+    return DescribedCall.of(Encoder.class, encoder -> encoder.encode(value)).asCalled();
   }
 
   /** Returns a digest that ignores the order of maps and sets. */

@@ -1,6 +1,6 @@
 package io.borough.workflows.impl;
 
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.WorkflowFailure;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -53,7 +53,7 @@ public final class NamedSteps implements StepMatching {
   }
 
   @Override
-  public Arguments argumentsOf(StepRow wanted, ServiceCall<?> call, List<Instant> times) {
+  public Arguments argumentsOf(StepRow wanted, DescribedCall<?> call, List<Instant> times) {
     StepRow row = byName.get(wanted.name);
     Arguments called = Arguments.of(call.asCalled(), wanted.partition, times, row == null ? null : row.arguments);
     return row == null ? called : called.orOfJava17(call, times, Stream.of(row.digest));
@@ -108,13 +108,13 @@ public final class NamedSteps implements StepMatching {
   }
 
   @Override
-  public WorkflowFailure admit(StepRow row, String given, ServiceCall<?> call, Arguments arguments,
+  public WorkflowFailure admit(StepRow row, String given, DescribedCall<?> call, Arguments arguments,
       Stream<StepRow> begun) {
     return null;
   }
 
   @Override
-  public ServiceCall<?> callOf(StoredUndo undo, Class<?> service) {
+  public DescribedCall<?> callOf(StoredUndo undo, Class<?> service) {
     return undo.toCall(service, StoredUndo::valuesIn);
   }
 }

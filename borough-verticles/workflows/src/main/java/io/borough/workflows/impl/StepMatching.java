@@ -1,6 +1,6 @@
 package io.borough.workflows.impl;
 
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.WorkflowFailure;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
@@ -31,7 +31,7 @@ public interface StepMatching {
    * @param wanted the row that the step would have if it were new
    * @param times that the digest leaves out
    */
-  Arguments argumentsOf(StepRow wanted, ServiceCall<?> call, List<Instant> times);
+  Arguments argumentsOf(StepRow wanted, DescribedCall<?> call, List<Instant> times);
 
   /** Matches the method's next step. The arguments are null unless it has an effect. */
   Match next(StepRow wanted, Arguments arguments);
@@ -47,10 +47,10 @@ public interface StepMatching {
    *
    * @param begun the new steps before it
    */
-  WorkflowFailure admit(StepRow row, String given, ServiceCall<?> call, Arguments arguments, Stream<StepRow> begun);
+  WorkflowFailure admit(StepRow row, String given, DescribedCall<?> call, Arguments arguments, Stream<StepRow> begun);
 
   /** Returns a stored undo's call, or null if the interface no longer takes all its values. */
-  ServiceCall<?> callOf(StoredUndo undo, Class<?> service);
+  DescribedCall<?> callOf(StoredUndo undo, Class<?> service);
 
   /** Returns whether a new step has no fixed place, because the present thread works on a parallel stream. */
   default boolean hasLostOrder() {
@@ -89,7 +89,7 @@ public interface StepMatching {
   }
 
   /** Returns whether an undo is free of what has changed in its step's arguments. */
-  default boolean fitsWhatWasDone(StepRow row, ServiceCall<?> undo) {
+  default boolean fitsWhatWasDone(StepRow row, DescribedCall<?> undo) {
     return true;
   }
 }

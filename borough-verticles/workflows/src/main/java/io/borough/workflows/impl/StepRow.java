@@ -1,6 +1,6 @@
 package io.borough.workflows.impl;
 
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.WorkflowFailure;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -93,12 +93,12 @@ public final class StepRow {
   }
 
   /** Returns the {@link #method} of a step. A task has no partition, so its interface tells who receives it. */
-  public static String methodOf(Kind kind, Class<?> service, ServiceCall<?> call) {
+  public static String methodOf(Kind kind, Class<?> service, DescribedCall<?> call) {
     return kind == Kind.TASK ? service.getSimpleName() + "." + call.method() : call.method();
   }
 
   /** Returns the row of this step's undo. Without a call, it has this step's method. */
-  public StepRow newUndo(int undoNumber, ServiceCall<?> call) {
+  public StepRow newUndo(int undoNumber, DescribedCall<?> call) {
     StepRow undoRow = new StepRow(undoNumber, name + "#undo", kind == Kind.CHILD ? Kind.CALL : kind,
         call == null ? method : methodOf(kind, service, call), partition);
     undoRow.undoes = number;

@@ -3,7 +3,7 @@ package io.borough.workflows.impl;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +28,7 @@ public record StoredUndo(String method, String digest, Buffer arguments) {
   private static final JsonFactory PARSERS = new JsonFactory();
 
   /** Encodes the arguments, and throws what their encoding throws. */
-  public static StoredUndo of(ServiceCall<?> call) {
+  public static StoredUndo of(DescribedCall<?> call) {
     String digest = Arguments.of(call.asCalled(), null, List.of(), null).digest();
     return new StoredUndo(call.method(), digest, call.arguments());
   }
@@ -39,7 +39,7 @@ public record StoredUndo(String method, String digest, Buffer arguments) {
   }
 
   /** Some releases store the digest of the objects as the undo's function has left them. */
-  public boolean isOf(ServiceCall<?> call) {
+  public boolean isOf(DescribedCall<?> call) {
     if (hasDigestOf(call)) {
       return true;
     }
@@ -51,7 +51,7 @@ public record StoredUndo(String method, String digest, Buffer arguments) {
   }
 
   /** Returns whether this undo has a call's arguments as they were called, on this Java or on Java 17. */
-  public boolean hasDigestOf(ServiceCall<?> call) {
+  public boolean hasDigestOf(DescribedCall<?> call) {
     Arguments called = Arguments.of(call.asCalled(), null, List.of(), null);
     return digest.equals(called.orOfJava17(call, List.of(), Stream.of(digest)).digest());
   }
@@ -69,16 +69,16 @@ public record StoredUndo(String method, String digest, Buffer arguments) {
    *
    * @param values returns those of some JSON
    */
-  public ServiceCall<?> toCall(Class<?> type, Function<Buffer, Set<?>> values) {
+  public DescribedCall<?> toCall(Class<?> type, Function<Buffer, Set<?>> values) {
     try {
-      ServiceCall<?> call = arguments == null ? null : ServiceCall.ofStored(type, method, arguments);
+      DescribedCall<?> call = arguments == null ? null : DescribedCall.ofStored(type, method, arguments);
       return call != null && takesAllValues(call, values) ? call : null;
     } catch (RuntimeException e) { // the method is gone, or has other parameters
       return null;
     }
   }
 
-  private boolean takesAllValues(ServiceCall<?> call, Function<Buffer, Set<?>> values) {
+  private boolean takesAllValues(DescribedCall<?> call, Function<Buffer, Set<?>> values) {
     Set<?> lost = new HashSet<>(values.apply(arguments));
     lost.removeAll(values.apply(call.arguments()));
     return lost.isEmpty() || values.apply(call.normalizedArgumentsOfJava17()).containsAll(lost);

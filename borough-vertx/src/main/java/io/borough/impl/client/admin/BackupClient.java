@@ -2,11 +2,11 @@ package io.borough.impl.client.admin;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.backup.BackupMessages.BackupList;
 import io.borough.impl.message.backup.BackupMessages.BackupListRequest;

@@ -2,7 +2,6 @@ package io.borough.impl.client.admin;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.call.ClientState;
@@ -16,6 +15,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.erasure.CompleteErasure;
 import io.borough.impl.command.erasure.OpenErasure;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.erasure.ErasureMessages.ErasureList;
 import io.borough.impl.message.erasure.ErasureMessages.ErasuresRequest;
 import io.borough.impl.topology.Activity;

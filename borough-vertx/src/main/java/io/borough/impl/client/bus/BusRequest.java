@@ -1,16 +1,16 @@
 package io.borough.impl.client.bus;
 
 import io.borough.Payload;
-import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.error.Failures;
 import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.options.OptionValues;
 import io.borough.impl.payload.LayeredHeaders;
 import io.borough.impl.transport.bus.BusCarrier;
-import io.borough.options.OptionValues;
 import io.borough.options.RequestOptions;
 import io.vertx.core.MultiMap;
 import java.util.concurrent.atomic.LongAdder;

@@ -2,11 +2,11 @@ package io.borough.impl.client.bus;
 
 import io.borough.Payload;
 import io.borough.ServiceActor;
-import io.borough.codec.BodyCodec;
-import io.borough.codec.JsonText;
-import io.borough.codec.JsonValues;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.codec.Elements;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.encoding.JsonText;
+import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.transport.bus.MessageInternals;
 import io.borough.options.RequestOptions;
 import io.vertx.core.MultiMap;

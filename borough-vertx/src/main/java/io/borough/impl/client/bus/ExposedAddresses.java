@@ -2,13 +2,13 @@ package io.borough.impl.client.bus;
 
 import io.borough.ExposedAddress;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.error.Failures;
+import io.borough.impl.log.EscapingLog;
 import io.borough.impl.message.StatusMessages.AddressFigures;
 import io.borough.impl.message.StatusMessages.ApplicationFigures;
-import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.BusOptions;
 import io.vertx.core.Closeable;

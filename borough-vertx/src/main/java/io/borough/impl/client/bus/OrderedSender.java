@@ -2,9 +2,9 @@ package io.borough.impl.client.bus;
 
 import io.borough.PartitionSender;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.request.OrderedRequests;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.OrderedWriter;
 import io.borough.impl.message.HandlerMessages.RunPlace;
 import io.borough.options.RequestOptions;

@@ -4,9 +4,9 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.Breaks;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.HandlerMessages.RunPlace;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

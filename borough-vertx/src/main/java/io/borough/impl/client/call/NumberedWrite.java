@@ -2,7 +2,6 @@ package io.borough.impl.client.call;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.routing.ClientSessions;
@@ -10,6 +9,7 @@ import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.WriteId;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.BusId;

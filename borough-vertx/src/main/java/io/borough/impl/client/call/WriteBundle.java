@@ -4,12 +4,12 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.client.routing.RoutedReply;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RaftMessages.BundleReply;
 import io.borough.impl.message.RaftMessages.BundleRequest;
 import io.borough.impl.message.RaftMessages.HeldResultRequest;

@@ -56,7 +56,8 @@ final class WriteBundles {
   /** Sends a write that has no conditions, now or at the end of the tick. Completes with its revision. */
   Future<Long> send(WriteBundle.Write write) {
     Context context = Vertx.currentContext();
-    if (router.routes().ring() == null || !isEventLoop(context) || write.command().length > MAX_COMMAND_BYTES) {
+    Ring known = router.routes().ring();
+    if (known == null || !isEventLoop(context) || write.command().length > MAX_COMMAND_BYTES) {
       return write.send();
     }
     Tick tick = ticks.get(Contexts.eventLoop(context));

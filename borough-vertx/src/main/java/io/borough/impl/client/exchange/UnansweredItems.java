@@ -1,7 +1,7 @@
 package io.borough.impl.client.exchange;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.WriteQueue;
 import io.borough.impl.memory.ByteBudget;
 import io.vertx.core.Promise;

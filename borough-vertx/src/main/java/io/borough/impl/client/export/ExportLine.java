@@ -27,7 +27,7 @@ public sealed interface ExportLine {
   Comparator<ExportLine> ORDER = Comparator.comparingInt(ExportLine::sectionOf)
       .thenComparing(line -> line.key().getBytes(), Arrays::compareUnsigned);
 
-  /** The names of the kinds of a timer's body, at the numbers that {@link io.borough.codec.BodyCodec} gives them. */
+  /** The names of the kinds of a timer's body, at the numbers that {@code BodyCodec} gives them. */
   List<String> BODY_KINDS = List.of("none", "bytes", "text", "object", "array", "typed");
 
   /** Returns the key of an entry, an anchor or a task, or the id of a timer; empty for other lines. */

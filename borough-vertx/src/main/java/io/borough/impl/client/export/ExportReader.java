@@ -1,15 +1,15 @@
 package io.borough.impl.client.export;
 
 import io.borough.Payload;
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.task.TaskRules;
 import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.client.timer.StoredTimer.CronText;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.info.ExportInfo;

@@ -1,6 +1,6 @@
 package io.borough.impl.client.export;
 
-import io.borough.codec.BodyCodec;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;

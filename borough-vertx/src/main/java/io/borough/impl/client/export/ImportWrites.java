@@ -2,7 +2,6 @@ package io.borough.impl.client.export;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
@@ -16,6 +15,7 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.EncodedMutations;
 import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.RangeCondition;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.ExportItem;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

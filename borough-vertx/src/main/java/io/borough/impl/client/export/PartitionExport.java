@@ -1,10 +1,10 @@
 package io.borough.impl.client.export;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.scan.ScanPages;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.info.ExportInfo;

@@ -1,9 +1,9 @@
 package io.borough.impl.client.export;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.call.PartitionCalls;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.Reading;
 import io.borough.impl.flow.Sources;
 import io.borough.info.ExportInfo;

@@ -1,6 +1,6 @@
 package io.borough.impl.client.export;
 
-import io.borough.impl.text.TextFiles;
+import io.borough.impl.file.TextFiles;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

@@ -1,7 +1,5 @@
 package io.borough.impl.client.feed;
 
-import io.borough.ActorCalls;
-import io.borough.ActorCalls.DeclaredState;
 import io.borough.Change;
 import io.borough.Change.Kind;
 import io.borough.ChangeOptions;
@@ -10,12 +8,14 @@ import io.borough.StateDeclaration;
 import io.borough.TypedChange;
 import io.borough.TypedChangeStream;
 import io.borough.codec.Codec;
-import io.borough.codec.StateCodecs;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.codec.ValueWarnings;
+import io.borough.impl.encoding.StateCodecs;
+import io.borough.impl.error.Failures;
 import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.RowShapes;
-import io.borough.impl.warning.ValueWarnings;
+import io.borough.impl.service.ActorCalls;
+import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 

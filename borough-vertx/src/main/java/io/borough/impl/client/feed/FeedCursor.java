@@ -3,7 +3,7 @@ package io.borough.impl.client.feed;
 import io.borough.ChangeCursor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.feed.SnapshotProgress;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;

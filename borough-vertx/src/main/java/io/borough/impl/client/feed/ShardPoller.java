@@ -4,7 +4,7 @@ import io.borough.ChangeOptions;
 import io.borough.Page;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.feed.ChangeReader;
 import io.borough.impl.message.feed.FeedMessages.FeedHead;
 import io.borough.impl.message.feed.FeedMessages.FeedHeadRequest;

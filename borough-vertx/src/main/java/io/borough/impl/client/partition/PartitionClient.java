@@ -372,12 +372,12 @@ public final class PartitionClient implements Partition {
     return new AdminClient(calls).approximateSize(range);
   }
 
-  @Override
+  /** Returns a property of the RocksDB store of the partition's shard, read on its leader; null for an unknown one. */
   public Future<String> property(String property) {
     return new AdminClient(calls).property(property);
   }
 
-  @Override
+  /** Rewrites a range on the leader's disk, so that removed and replaced entries free their space. */
   public Future<Void> compact(KeyRange range) {
     return new AdminClient(calls).compact(range);
   }

@@ -2,10 +2,10 @@ package io.borough.impl.client.request;
 
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.error.Failures;
 import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;

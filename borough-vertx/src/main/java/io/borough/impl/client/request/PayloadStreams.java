@@ -1,11 +1,11 @@
 package io.borough.impl.client.request;
 
 import io.borough.Payload;
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.codec.BusTypes;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.flow.Sources;
 import io.borough.impl.flow.UncaughtInReaders;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;

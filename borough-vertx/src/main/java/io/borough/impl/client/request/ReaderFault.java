@@ -2,9 +2,9 @@ package io.borough.impl.client.request;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.UncaughtInReaders;
 import io.borough.impl.stream.InboundStream;
 import io.borough.impl.stream.OutboundStream;

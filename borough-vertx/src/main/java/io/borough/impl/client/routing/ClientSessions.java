@@ -4,9 +4,9 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Environment;
 import io.borough.impl.command.WriteId;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
 import io.vertx.core.Future;

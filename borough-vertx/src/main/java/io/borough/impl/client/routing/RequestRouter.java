@@ -2,11 +2,11 @@ package io.borough.impl.client.routing;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable.OwnTerms;
+import io.borough.impl.error.Failures;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;

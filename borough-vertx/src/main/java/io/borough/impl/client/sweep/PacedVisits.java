@@ -1,9 +1,9 @@
 package io.borough.impl.client.sweep;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.timer.StoredTimer;
+import io.borough.impl.error.Failures;
 import io.borough.info.MigrationReport;
 import io.borough.info.MigrationReport.Failure;
 import io.vertx.core.AsyncResult;

@@ -1,7 +1,7 @@
 package io.borough.impl.client.write;
 
-import io.borough.impl.text.EscapingLog;
-import io.borough.impl.text.LogLimiter;
+import io.borough.impl.log.EscapingLog;
+import io.borough.impl.log.LogLimiter;
 import java.time.Duration;
 
 /** Logs the writes that arrive after their turn or transaction, whose exception often reaches nobody. Thread: any. */

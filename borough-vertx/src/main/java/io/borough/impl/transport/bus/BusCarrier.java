@@ -1,7 +1,7 @@
 package io.borough.impl.transport.bus;
 
+import io.borough.impl.log.EscapingLog;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
-import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Announcements;
 import io.borough.impl.transport.frame.Carrier;

@@ -1,7 +1,7 @@
 package io.borough.impl.transport.bus;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.warning.VertxMember;
+import io.borough.impl.reflect.VertxMember;
 import io.borough.options.SecurityOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBusOptions;

@@ -1,7 +1,7 @@
 package io.borough.impl.transport.bus;
 
 import io.borough.impl.async.Contexts;
-import io.borough.impl.warning.VertxMember;
+import io.borough.impl.reflect.VertxMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,6 +1,6 @@
 package io.borough.impl.transport.bus;
 
-import io.borough.impl.warning.VertxMember;
+import io.borough.impl.reflect.VertxMember;
 import io.vertx.core.Handler;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;

@@ -1,7 +1,7 @@
 package io.borough.impl.transport.bus;
 
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.log.EscapingLog;
 import io.borough.impl.transport.bus.ApplicationInterceptors.Route;
 import io.borough.impl.transport.frame.Frame;
 import io.vertx.core.Future;

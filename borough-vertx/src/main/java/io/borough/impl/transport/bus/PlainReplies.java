@@ -1,8 +1,8 @@
 package io.borough.impl.transport.bus;
 
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.FairShare;
 import io.borough.impl.memory.MemoryPlan;

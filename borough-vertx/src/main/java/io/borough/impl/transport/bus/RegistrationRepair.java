@@ -1,7 +1,7 @@
 package io.borough.impl.transport.bus;
 
 import io.borough.impl.async.Contexts;
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.log.EscapingLog;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.borough.impl.transport.bus;
 
-import io.borough.impl.warning.VertxMember;
+import io.borough.impl.reflect.VertxMember;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;

@@ -1,8 +1,8 @@
 package io.borough.impl.transport.bus;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

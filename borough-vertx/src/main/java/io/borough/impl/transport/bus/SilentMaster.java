@@ -1,6 +1,6 @@
 package io.borough.impl.transport.bus;
 
-import io.borough.impl.text.EscapingLog;
+import io.borough.impl.log.EscapingLog;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 

@@ -1,8 +1,8 @@
 package io.borough.impl.transport.socket;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.error.Failures;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.impl.topology.BusId;

@@ -1,9 +1,9 @@
 package io.borough.impl.transport.socket;
 
-import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.async.Ticks;
+import io.borough.impl.error.Failures;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.Frame;

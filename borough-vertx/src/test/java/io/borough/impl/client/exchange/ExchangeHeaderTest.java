@@ -3,7 +3,7 @@ package io.borough.impl.client.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Exchange.Position;
-import io.borough.impl.http.PassedHeaders;
+import io.borough.impl.http.route.PassedHeaders;
 import io.borough.testing.UnitTest;
 import io.vertx.core.MultiMap;
 import org.junit.jupiter.api.Test;

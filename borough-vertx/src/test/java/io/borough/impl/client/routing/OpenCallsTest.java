@@ -20,6 +20,7 @@ import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.AloneNode;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.partition.PartitionClient;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.Ack;
@@ -170,7 +171,7 @@ class OpenCallsTest {
     List<Future<?>> refused = List.of(partition.get(null), partition.get(KEY, null), partition.getEntry(KEY, null),
         partition.getMany(null), partition.put(null, KEY), partition.put(KEY, null), partition.delete(null),
         partition.clear(null), partition.batch().clear(null).write(), partition.approximateSize(null),
-        partition.compact(null), partition.property(null), partition.iterator(null).next());
+        ((PartitionClient) partition).compact(null), ((PartitionClient) partition).property(null), partition.iterator(null).next());
     refused.forEach(each -> assertThat(failureCode(each)).isEqualTo(ErrorCode.INVALID_ARGUMENT));
     Promise<Void> told = Promise.promise();
     partition.scan(null).handler(entry -> { }).exceptionHandler(told::fail);
@@ -315,7 +316,7 @@ class OpenCallsTest {
       asked.incrementAndGet();
       node.vertx.setTimer(RetryPolicy.FIRST_ATTEMPT_MS + 300, later -> inbound.reply(new Ack()));
     });
-    await(partition.compact(KeyRange.all()));
+    await(((PartitionClient) partition).compact(KeyRange.all()));
     assertThat(asked).hasValue(1);
   }
 

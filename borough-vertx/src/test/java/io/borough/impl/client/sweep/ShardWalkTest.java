@@ -3,9 +3,9 @@ package io.borough.impl.client.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.client.sweep.ShardWalk.Page;
 import io.borough.impl.client.sweep.ShardWalk.Position;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.PendingMessages.PendingCount;
 import io.borough.impl.message.PendingMessages.PendingGroup;
 import io.borough.impl.topology.PartitionHash;

@@ -4,9 +4,9 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.error.Failures;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.HandlerReply;

@@ -3,9 +3,9 @@ package io.borough.impl.transport.peer;
 import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.HandlerReply;

@@ -6,7 +6,7 @@ import io.borough.cluster.impl.ClockAndIds;
 import io.borough.cluster.impl.PartitionNames;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

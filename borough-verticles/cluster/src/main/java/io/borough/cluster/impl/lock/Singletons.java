@@ -2,7 +2,7 @@ package io.borough.cluster.impl.lock;
 
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

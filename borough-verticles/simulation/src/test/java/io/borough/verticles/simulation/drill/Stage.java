@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;

@@ -2,7 +2,7 @@ package io.borough.verticles.cli.data;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Backoff;
-import io.borough.impl.http.FeedResponse;
+import io.borough.impl.http.feed.FeedResponse;
 import io.borough.verticles.cli.http.GatewayResponse;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;

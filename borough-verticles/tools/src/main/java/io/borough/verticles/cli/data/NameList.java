@@ -1,7 +1,7 @@
 package io.borough.verticles.cli.data;
 
 import io.borough.impl.client.request.SizeLimits;
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.vertx.core.json.DecodeException;

@@ -3,8 +3,8 @@ package io.borough.verticles.cli.data;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.borough.codec.JsonText;
-import io.borough.impl.text.JsonLimits;
+import io.borough.impl.codec.JsonLimits;
+import io.borough.impl.encoding.JsonText;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
 import io.borough.verticles.cli.http.GatewayResponse;

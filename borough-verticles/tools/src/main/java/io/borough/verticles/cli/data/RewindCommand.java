@@ -1,7 +1,7 @@
 package io.borough.verticles.cli.data;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;

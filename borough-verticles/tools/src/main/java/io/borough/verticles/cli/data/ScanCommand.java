@@ -3,7 +3,7 @@ package io.borough.verticles.cli.data;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
 import io.borough.verticles.cli.http.GatewayResponse;

@@ -2,9 +2,9 @@ package io.borough.verticles.cli.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.borough.error.Failures;
-import io.borough.impl.http.FeedResponse;
-import io.borough.impl.text.Escapes;
+import io.borough.impl.error.Failures;
+import io.borough.impl.http.feed.FeedResponse;
+import io.borough.impl.log.Escapes;
 import io.borough.verticles.cli.http.ClientCommand;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;

@@ -1,6 +1,6 @@
 package io.borough.verticles.cli.data;
 
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;

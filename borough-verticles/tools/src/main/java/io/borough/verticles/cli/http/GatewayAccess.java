@@ -1,10 +1,10 @@
 package io.borough.verticles.cli.http;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.file.TextFiles;
+import io.borough.impl.options.OptionValues;
 import io.borough.impl.security.MemoryKeyStore;
 import io.borough.impl.security.PemFile;
-import io.borough.impl.text.TextFiles;
-import io.borough.options.OptionValues;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.ExitCodes;

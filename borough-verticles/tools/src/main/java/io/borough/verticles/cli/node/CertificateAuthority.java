@@ -2,9 +2,9 @@ package io.borough.verticles.cli.node;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.borough.impl.file.TextFiles;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.impl.security.PemFile;
-import io.borough.impl.text.TextFiles;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.PrivateFiles;
 import io.netty.util.NetUtil;

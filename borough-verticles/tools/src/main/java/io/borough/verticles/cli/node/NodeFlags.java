@@ -2,8 +2,8 @@ package io.borough.verticles.cli.node;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
-import io.borough.impl.text.TextFiles;
+import io.borough.impl.error.Failures;
+import io.borough.impl.file.TextFiles;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;

@@ -2,7 +2,7 @@ package io.borough.verticles.cli.node;
 
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
 import io.borough.verticles.cli.shell.CommandException;

@@ -3,7 +3,7 @@ package io.borough.verticles.cli.offline;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import io.borough.info.BackupSpan;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;

@@ -1,7 +1,7 @@
 package io.borough.verticles.cli.offline;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.ExitCodes;

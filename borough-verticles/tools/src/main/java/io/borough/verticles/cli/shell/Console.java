@@ -2,8 +2,8 @@ package io.borough.verticles.cli.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.borough.impl.text.EscapedFailure;
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.EscapedFailure;
+import io.borough.impl.log.Escapes;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.borough.verticles.cli.shell;
 
-import io.borough.impl.text.QuotedPaths;
-import io.borough.options.OptionValues;
+import io.borough.impl.file.QuotedPaths;
+import io.borough.impl.options.OptionValues;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -2,7 +2,7 @@ package io.borough.verticles.cli.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.borough.verticles.cli.shell;
 
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;

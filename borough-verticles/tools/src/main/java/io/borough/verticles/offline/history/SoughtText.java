@@ -1,6 +1,6 @@
 package io.borough.verticles.offline.history;
 
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import java.util.HexFormat;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;

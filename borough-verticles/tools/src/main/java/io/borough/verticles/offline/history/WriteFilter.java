@@ -3,7 +3,7 @@ package io.borough.verticles.offline.history;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.borough.impl.text.Escapes;
+import io.borough.impl.log.Escapes;
 import io.borough.verticles.storage.stopped.AppliedWrite;
 import io.vertx.core.buffer.Buffer;
 import java.util.HexFormat;

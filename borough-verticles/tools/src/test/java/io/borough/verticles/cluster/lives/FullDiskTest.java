@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.borough.Partition;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;

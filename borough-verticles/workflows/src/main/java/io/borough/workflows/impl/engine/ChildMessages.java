@@ -2,8 +2,8 @@ package io.borough.workflows.impl.engine;
 
 import io.borough.OutgoingMessage;
 import io.borough.Payload;
-import io.borough.ServiceCall;
 import io.borough.Turn;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.Workflow;
 import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.impl.Arguments;
@@ -123,11 +123,11 @@ public final class ChildMessages {
     }
   }
 
-  private static ServiceCall<Void> stepEnded(int number, long revision) {
-    return ServiceCall.of(StepWork.Callbacks.class, run -> run.stepEnded(number, revision));
+  private static DescribedCall<Void> stepEnded(int number, long revision) {
+    return DescribedCall.of(StepWork.Callbacks.class, run -> run.stepEnded(number, revision));
   }
 
-  private static OutgoingMessage send(Turn turn, String receiver, ServiceCall<?> call, String header, String value) {
+  private static OutgoingMessage send(Turn turn, String receiver, DescribedCall<?> call, String header, String value) {
     Payload message = call.request();
     message.headers().set(header, value);
     return turn.send(receiver, message);

@@ -1,7 +1,7 @@
 package io.borough.workflows.impl.engine;
 
-import io.borough.ServiceCall;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.impl.StepRow;
 import io.borough.workflows.impl.StepRow.Kind;
 import io.borough.workflows.impl.StepRow.State;
@@ -32,20 +32,20 @@ final class NamedUndos {
    * Returns the call that undoes a step, or null. The method is asked only if no usable undo is stored: the interface
    * has changed, or the undo needs a result that came when the method no longer reached the step.
    */
-  static ServiceCall<?> callOf(Run<?, ?> run, StepRow step) {
+  static DescribedCall<?> callOf(Run<?, ?> run, StepRow step) {
     if (step.service == null && step.undoService != null) {
       step.service = load(step.undoService, run.code.loader());
     }
-    ServiceCall<?> call = storedCall(run, step);
+    DescribedCall<?> call = storedCall(run, step);
     if (call != null) {
       return call;
     }
-    ServiceCall<?> present = Replay.describing(run, List.of(step)).describedCall(step);
+    DescribedCall<?> present = Replay.describing(run, List.of(step)).describedCall(step);
     call = storedCall(run, step); // the replay may have found the interface under another name
     return call != null ? call : present;
   }
 
-  private static ServiceCall<?> storedCall(Run<?, ?> run, StepRow step) {
+  private static DescribedCall<?> storedCall(Run<?, ?> run, StepRow step) {
     return step.undo == null || step.service == null ? null : run.newMatching().callOf(step.undo, step.service);
   }
 

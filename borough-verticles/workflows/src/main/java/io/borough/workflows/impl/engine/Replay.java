@@ -10,11 +10,11 @@ import static io.borough.workflows.impl.Blockage.UNREADABLE_STATE;
 
 import io.borough.BlockingCall;
 import io.borough.BlockingRun;
-import io.borough.ServiceCall;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.Flow;
 import io.borough.workflows.Signal;
 import io.borough.workflows.UndoableStep.Undo;
@@ -79,7 +79,7 @@ public final class Replay<I, R> {
    *
    * @param call of a task or a call, with its arguments encoded; otherwise null
    */
-  public record NewStep(StepRow row, ServiceCall<?> call, int argumentBytes) {}
+  public record NewStep(StepRow row, DescribedCall<?> call, int argumentBytes) {}
 
   private final Run<I, R> run;
   private final List<StepRow> stored; // without the undos
@@ -88,11 +88,11 @@ public final class Replay<I, R> {
   private final List<NewStep> begun = new ArrayList<>();
   private final Map<String, Integer> usesOfNames = new HashMap<>();
   private final List<StepRow> undoable = new ArrayList<>();
-  private final Map<StepRow, Supplier<Optional<ServiceCall<?>>>> undosOfBegun = new HashMap<>();
+  private final Map<StepRow, Supplier<Optional<DescribedCall<?>>>> undosOfBegun = new HashMap<>();
   private final Set<StepRow> describing; // the steps whose undos this call is only made to describe
   private final Map<StepRow, StoredUndo> described = new LinkedHashMap<>();
-  private final Map<StepRow, ServiceCall<?>> describedCalls = new HashMap<>();
-  private final Map<ServiceCall<?>, String> doubts = new LinkedHashMap<>();
+  private final Map<StepRow, DescribedCall<?>> describedCalls = new HashMap<>();
+  private final Map<DescribedCall<?>, String> doubts = new LinkedHashMap<>();
   private final List<Begun> signalWaits = new ArrayList<>();
   private final StepMatching matcher;
   private final Thread thread = Thread.currentThread();
@@ -148,7 +148,7 @@ public final class Replay<I, R> {
 
   /** Passes what may be a mistake in the method to the log and the strict mode. */
   void reportDoubts() {
-    doubts.forEach(ServiceCall::warn);
+    doubts.forEach(DescribedCall::warn);
   }
 
   /** Returns the first difference between the code and the run that does not block the run, or null. */
@@ -176,7 +176,7 @@ public final class Replay<I, R> {
   }
 
   /** Returns the call of a {@link #described} undo, or null. */
-  ServiceCall<?> describedCall(StepRow step) {
+  DescribedCall<?> describedCall(StepRow step) {
     return describedCalls.get(step);
   }
 
@@ -229,7 +229,7 @@ public final class Replay<I, R> {
   }
 
   /** Returns the call that the method has for an open or uncertain step, or null when it has not met the step. */
-  ServiceCall<?> callOf(StepRow step) {
+  DescribedCall<?> callOf(StepRow step) {
     return uncommitted.stream().filter(each -> each.row == step).findFirst().map(each -> each.call).orElse(null);
   }
 
@@ -343,7 +343,7 @@ public final class Replay<I, R> {
   }
 
   public <S, T> Call<S, T> callTask(String name, Class<S> tasks, Function<S, Future<T>> function) {
-    ServiceCall<T> call = record(name, tasks, function);
+    DescribedCall<T> call = record(name, tasks, function);
     if (!call.returnsFuture()) {
       throw new IllegalArgumentException("the function must return the future of its task's method as it is."
           + " A method without one takes callBlockingTask or runBlockingTask");
@@ -352,11 +352,11 @@ public final class Replay<I, R> {
   }
 
   public <S, T> Call<S, T> callBlockingTask(String name, Class<S> tasks, BlockingCall<S, T> function) {
-    return call(name, Kind.TASK, tasks, null, record(name, tasks, ServiceCall.plain(function)));
+    return call(name, Kind.TASK, tasks, null, record(name, tasks, DescribedCall.plain(function)));
   }
 
   public <S> Call<S, Void> runBlockingTask(String name, Class<S> tasks, BlockingRun<S> function) {
-    return call(name, Kind.TASK, tasks, null, record(name, tasks, ServiceCall.plainVoid(function)));
+    return call(name, Kind.TASK, tasks, null, record(name, tasks, DescribedCall.plainVoid(function)));
   }
 
   public <S, T> Call<S, T> call(String name, Class<S> service, String partition,
@@ -366,14 +366,14 @@ public final class Replay<I, R> {
 
   public <C, T, W extends Workflow<C, T>> Call<W, T> child(String name, Class<W> workflow, String partition,
       C input) {
-    ServiceCall<Void> start = record(name, workflow, child -> child.start(input));
+    DescribedCall<Void> start = record(name, workflow, child -> child.start(input));
     return call(name, Kind.CHILD, workflow, partition, start.withResultOf(Workflow.class.getTypeParameters()[1]));
   }
 
   /** The method must not catch the refusal of a function, and take it for the failure of the step. */
-  private <S, T> ServiceCall<T> record(String name, Class<S> type, Function<S, Future<T>> function) {
+  private <S, T> DescribedCall<T> record(String name, Class<S> type, Function<S, Future<T>> function) {
     try {
-      return ServiceCall.of(type, function);
+      return DescribedCall.of(type, function);
     } catch (RejectedException e) {
       throw halt(FAULTY_CODE, StepRow.isValidName(name) ? name : null,
           "the function of the step " + name + " is refused: " + describe(e));
@@ -381,7 +381,7 @@ public final class Replay<I, R> {
   }
 
   /** Every replay describes the call, because its function may await a step or change a variable of the method. */
-  private <S, T> Call<S, T> call(String name, Kind kind, Class<S> type, String partition, ServiceCall<T> call) {
+  private <S, T> Call<S, T> call(String name, Kind kind, Class<S> type, String partition, DescribedCall<T> call) {
     Call<S, T> step = new Call<>(meet(name, kind, type, partition, call), type, call);
     step.row.service = type;
     uncommitted.add(step);
@@ -507,7 +507,7 @@ public final class Replay<I, R> {
   }
 
   /** Returns the stored row of the method's next step, or a new one. */
-  private StepRow meet(String given, Kind kind, Class<?> type, String partition, ServiceCall<?> call) {
+  private StepRow meet(String given, Kind kind, Class<?> type, String partition, DescribedCall<?> call) {
     requireRunning();
     String storable = matcher.storedName(given);
     int use = usesOfNames.merge(storable, 1, Integer::sum);
@@ -537,7 +537,7 @@ public final class Replay<I, R> {
     return match.row();
   }
 
-  private StepRow begin(String givenName, StepRow row, ServiceCall<?> call, Arguments arguments) {
+  private StepRow begin(String givenName, StepRow row, DescribedCall<?> call, Arguments arguments) {
     if ((run.hasStopped() || undoing != null || !describing.isEmpty()) && matcher.firstUnmet() == null) {
       throw suspend(); // only the stored steps concern such a replay
     } else if (matcher.hasLostOrder()) {
@@ -560,7 +560,7 @@ public final class Replay<I, R> {
     return row;
   }
 
-  private NewStep newStep(StepRow row, ServiceCall<?> call) {
+  private NewStep newStep(StepRow row, DescribedCall<?> call) {
     return new NewStep(row, call, call == null ? 0 : encode(row, call::arguments).length());
   }
 
@@ -712,12 +712,12 @@ public final class Replay<I, R> {
   /** A task, a call or a child. */
   public final class Call<S, T> extends Begun {
     private final Class<S> type;
-    private final ServiceCall<T> call;
+    private final DescribedCall<T> call;
     private final int awaitsBefore = awaits;
     private boolean hasUndo;
     private boolean undoTakesResult;
 
-    private Call(StepRow row, Class<S> type, ServiceCall<T> call) {
+    private Call(StepRow row, Class<S> type, DescribedCall<T> call) {
       super(row);
       this.type = type;
       this.call = call;
@@ -788,7 +788,7 @@ public final class Replay<I, R> {
       hasUndo = true;
       row.undoable |= isNew(row);
       if (row == undoing) {
-        ServiceCall<?> chosen = chooseUndo(function);
+        DescribedCall<?> chosen = chooseUndo(function);
         undo = newStep(row.newUndo(run.steps.size() + 1, chosen), chosen);
       } else if (describing.contains(row)) {
         tryUndo(function).filter(present -> row.undo != null || matcher.fitsWhatWasDone(row, present))
@@ -805,16 +805,16 @@ public final class Replay<I, R> {
     }
 
     /** Prefers the stored undo, unless a release has replaced its method, or can no longer make it. */
-    private ServiceCall<?> chooseUndo(BlockingRun<S> function) {
+    private DescribedCall<?> chooseUndo(BlockingRun<S> function) {
       if (row.undo != null) {
-        ServiceCall<?> known = tryUndo(function).filter(present -> row.undo.isOf(present)
+        DescribedCall<?> known = tryUndo(function).filter(present -> row.undo.isOf(present)
             || matcher.changeOf(row) == null && !present.method().equals(row.undo.method())).orElse(null);
         known = known != null ? known : matcher.callOf(row.undo, type);
         if (known != null) {
           return known;
         }
       }
-      ServiceCall<?> present = describeUndo(function);
+      DescribedCall<?> present = describeUndo(function);
       if (row.undo != null && row.undo.arguments() == null
           || !encode(row, () -> matcher.fitsWhatWasDone(row, present))) {
         throw halt(CHANGED_CODE, row.name, "the undo of " + row + " may not undo what was done, because the method has"
@@ -825,11 +825,11 @@ public final class Replay<I, R> {
     }
 
     /** Describes and encodes an undo that the run may never need, so a fault of it must not block the run. */
-    private Optional<ServiceCall<?>> tryUndo(BlockingRun<S> function) {
+    private Optional<DescribedCall<?>> tryUndo(BlockingRun<S> function) {
       WorkflowFailure blockedBefore = blockage;
       boolean wasSuspended = suspended;
       try {
-        ServiceCall<?> present = describeUndo(function);
+        DescribedCall<?> present = describeUndo(function);
         StoredUndo.of(present);
         return suspended ? Optional.empty() : Optional.of(present);
       } catch (Throwable e) { // the suspension, or anything that the application's code throws
@@ -844,10 +844,10 @@ public final class Replay<I, R> {
       }
     }
 
-    private ServiceCall<?> describeUndo(BlockingRun<S> function) {
+    private DescribedCall<?> describeUndo(BlockingRun<S> function) {
       describedUndo = row;
       try {
-        return ServiceCall.ofAny(type, target -> {
+        return DescribedCall.ofAny(type, target -> {
           try {
             function.run(target);
           } catch (Exception e) {

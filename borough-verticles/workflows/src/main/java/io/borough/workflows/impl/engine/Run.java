@@ -2,9 +2,9 @@ package io.borough.workflows.impl.engine;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
-import io.borough.ServiceCall;
 import io.borough.TaskResult;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.Flow;
 import io.borough.workflows.Step;
 import io.borough.workflows.WorkflowFailure;
@@ -141,7 +141,7 @@ public final class Run<I, R> implements ReplayedRun {
   }
 
   /** Returns the stored name of a task, or null if it is not known. */
-  String storedNameOf(Class<?> tasks, ServiceCall<?> call) {
+  String storedNameOf(Class<?> tasks, DescribedCall<?> call) {
     String name = storedNames.apply(tasks);
     return name == null ? null : name + "." + call.method();
   }
@@ -515,7 +515,7 @@ public final class Run<I, R> implements ReplayedRun {
 
   /** An outcome is final, so one that the code cannot read would block the run for ever. */
   private void requireReadable(StepRow step, Buffer result) {
-    ServiceCall<?> call = Replay.of(this).callOf(step);
+    DescribedCall<?> call = Replay.of(this).callOf(step);
     if (call == null && row.named && hasStopped()) {
       return; // its undos do not need the method
     } else if (call == null) {
@@ -723,7 +723,7 @@ public final class Run<I, R> implements ReplayedRun {
 
   /** An undo that cannot be made waits for an operator, and does not hold up the others. */
   private void beginNamedUndo(StepRow step, Moment at) {
-    ServiceCall<?> call = NamedUndos.callOf(this, step);
+    DescribedCall<?> call = NamedUndos.callOf(this, step);
     StepRow undo = step.newUndo(steps.size() + 1, call);
     List<NewStep> found = List.of(new NewStep(undo, call, call == null ? 0 : call.arguments().length()));
     row.blockedBy = call == null ? null : obstacleTo(found, at);

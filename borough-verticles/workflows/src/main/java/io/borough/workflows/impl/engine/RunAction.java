@@ -1,8 +1,8 @@
 package io.borough.workflows.impl.engine;
 
 import io.borough.Payload;
-import io.borough.ServiceCall;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.WorkflowState;
 import io.borough.workflows.impl.RecordJson;
@@ -83,7 +83,7 @@ public enum RunAction {
     }
     Replay<?, ?> replay = Replay.of(run);
     List<NewStep> found = run.open().stream().filter(StepRow::needsOperator).map(step -> {
-      ServiceCall<?> call = callOf(step, run, replay);
+      DescribedCall<?> call = callOf(step, run, replay);
       return new NewStep(step, call, call.arguments().length());
     }).toList();
     WorkflowFailure obstacle = Run.obstacleTo(found, at);
@@ -97,17 +97,17 @@ public enum RunAction {
     }
   }
 
-  private static ServiceCall<?> callOf(StepRow step, Run<?, ?> run, Replay<?, ?> replay) {
+  private static DescribedCall<?> callOf(StepRow step, Run<?, ?> run, Replay<?, ?> replay) {
     if (step.kind == Kind.CALL && step.state == State.UNCERTAIN) {
       throw notRetryable(step + " may have had its effect, which a second message would repeat. Settle the step");
     } else if (step.undoes == 0) {
-      ServiceCall<?> call = replay.callOf(step);
+      DescribedCall<?> call = replay.callOf(step);
       if (call == null || replay.hasOtherCallFor(step)) {
         throw notRetryable("the method does not have " + step + " as it has begun. Correct that, or settle the step");
       }
       return call;
     } else if (run.row.named) {
-      ServiceCall<?> call = NamedUndos.callOf(run, run.step(step.undoes));
+      DescribedCall<?> call = NamedUndos.callOf(run, run.step(step.undoes));
       if (call == null) {
         throw notRetryable(NamedUndos.missing(run.step(step.undoes)).getMessage());
       }

@@ -1,6 +1,6 @@
 package io.borough.workflows.impl.engine;
 
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.impl.Blockage;
 import io.borough.workflows.impl.StepRow;
@@ -55,7 +55,7 @@ final class Undos {
   }
 
   private static boolean differs(StepRow step, Replay<?, ?> describing) {
-    ServiceCall<?> present = describing.describedCall(step);
+    DescribedCall<?> present = describing.describedCall(step);
     return present != null && !step.undo.hasDigestOf(present);
   }
 }

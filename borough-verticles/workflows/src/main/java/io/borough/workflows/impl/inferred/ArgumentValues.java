@@ -1,6 +1,6 @@
 package io.borough.workflows.impl.inferred;
 
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.impl.Arguments;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -48,7 +48,7 @@ final class ArgumentValues {
   }
 
   /** Returns all that may name an item: the {@link #texts}, the numbers that stand alone, and the keys of maps. */
-  static Set<String> names(Arguments arguments, ServiceCall<?> call) {
+  static Set<String> names(Arguments arguments, DescribedCall<?> call) {
     Set<String> names = texts(arguments);
     Scalars.namesIn(arguments.json()).stream().filter(Scalars::isNumber).forEach(names::add);
     names.addAll(arguments.json().toString().contains("{") ? mapKeysOfCall(call::asCalled) : Set.of());
@@ -60,7 +60,7 @@ final class ArgumentValues {
     return mapKeysOfCall(() -> Arguments.callWith(decoder.get()));
   }
 
-  private static Set<String> mapKeysOfCall(Supplier<ServiceCall<?>> call) {
+  private static Set<String> mapKeysOfCall(Supplier<DescribedCall<?>> call) {
     try {
       return call.get().argumentMapKeys();
     } catch (RuntimeException e) { // whatever Jackson or a getter throws; the method itself need not encode the value

@@ -1,6 +1,6 @@
 package io.borough.workflows.impl.inferred;
 
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.impl.Arguments;
 import io.borough.workflows.impl.Blockage;
@@ -38,7 +38,7 @@ final class InferredSteps implements StepMatching {
   }
 
   @Override
-  public Arguments argumentsOf(StepRow wanted, ServiceCall<?> call, List<Instant> times) {
+  public Arguments argumentsOf(StepRow wanted, DescribedCall<?> call, List<Instant> times) {
     return matcher.argumentsOf(wanted, call, times);
   }
 
@@ -58,7 +58,7 @@ final class InferredSteps implements StepMatching {
   }
 
   @Override
-  public WorkflowFailure admit(StepRow row, String given, ServiceCall<?> call, Arguments arguments,
+  public WorkflowFailure admit(StepRow row, String given, DescribedCall<?> call, Arguments arguments,
       Stream<StepRow> begun) {
     if (!StepRow.isValidName(given)) {
       return Blockage.FAULTY_CODE.at(null, "the name of a step has 1 to " + StepRow.MAX_NAME_BYTES
@@ -80,7 +80,7 @@ final class InferredSteps implements StepMatching {
   }
 
   @Override
-  public ServiceCall<?> callOf(StoredUndo undo, Class<?> service) {
+  public DescribedCall<?> callOf(StoredUndo undo, Class<?> service) {
     return undo.toCall(service, Scalars::in);
   }
 
@@ -134,7 +134,7 @@ final class InferredSteps implements StepMatching {
   }
 
   @Override
-  public boolean fitsWhatWasDone(StepRow row, ServiceCall<?> undo) {
+  public boolean fitsWhatWasDone(StepRow row, DescribedCall<?> undo) {
     return matcher.fitsWhatWasDone(row, undo);
   }
 }

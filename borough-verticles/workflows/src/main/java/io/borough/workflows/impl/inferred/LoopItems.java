@@ -1,6 +1,6 @@
 package io.borough.workflows.impl.inferred;
 
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.impl.Arguments;
 import io.borough.workflows.impl.DecodedResult;
 import io.borough.workflows.impl.StepRow;
@@ -56,7 +56,7 @@ final class LoopItems {
    * @param values those of the arguments
    * @param rounds the earlier steps of the same name
    */
-  String causeOf(StepRow step, ServiceCall<?> call, Arguments arguments, Set<Integer> values, List<StepRow> rounds) {
+  String causeOf(StepRow step, DescribedCall<?> call, Arguments arguments, Set<Integer> values, List<StepRow> rounds) {
     Set<String> names = hasItems() ? ArgumentValues.names(arguments, call) : Set.of();
     if (rounds.stream().noneMatch(other -> other.cause == null || other.cause.equals(step.givenName()))
         && isNamedAfterItsItem(step, names, values)) {
@@ -186,7 +186,7 @@ final class LoopItems {
   /** The normalized form has each key of a map, and lacks the fields that are null or false. */
   private Set<String> normalizedKeys(String signal, Buffer json) {
     try {
-      ServiceCall<Void> call = Arguments.callWith(run.code.signals().apply(signal).decode(json));
+      DescribedCall<Void> call = Arguments.callWith(run.code.signals().apply(signal).decode(json));
       Set<String> keys = Scalars.keysIn(call.normalizedArguments());
       keys.addAll(call.argumentMapKeys()); // with those of a JsonAnyGetter
       return keys;

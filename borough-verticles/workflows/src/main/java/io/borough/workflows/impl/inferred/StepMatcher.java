@@ -2,7 +2,7 @@ package io.borough.workflows.impl.inferred;
 
 import static io.borough.workflows.impl.Blockage.CHANGED_CODE;
 
-import io.borough.ServiceCall;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.impl.Arguments;
 import io.borough.workflows.impl.StepMatching.Match;
@@ -126,7 +126,7 @@ final class StepMatcher {
    * step. If the method surely means that step, it may also have texts that are not among the new arguments, and such
    * numbers in the turn that begins the step.
    */
-  boolean fitsWhatWasDone(StepRow row, ServiceCall<?> undo) {
+  boolean fitsWhatWasDone(StepRow row, DescribedCall<?> undo) {
     if (!hasChanged(row) && !isDoubtful(row)) {
       return true;
     } else if (run.stored.isUnsent(row) && hasHiddenChange(row)) {
@@ -284,7 +284,7 @@ final class StepMatcher {
    * Returns the arguments of the method's next step, and throws what their encoding throws. Some releases store the
    * digest of the objects as the step's function has left them, so these count if the step in that place has them.
    */
-  Arguments argumentsOf(StepRow wanted, ServiceCall<?> call, List<Instant> times) {
+  Arguments argumentsOf(StepRow wanted, DescribedCall<?> call, List<Instant> times) {
     StepRow placed = count == stored.size() ? null : stored.get(count);
     Arguments called = Arguments.of(call.asCalled(), wanted.partition, times, placed == null ? null : placed.arguments);
     if (placed == null || placed.digest == null || !met.get(count) && placed.digest.equals(called.digest())) {

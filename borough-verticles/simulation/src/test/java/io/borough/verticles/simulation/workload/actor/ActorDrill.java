@@ -7,7 +7,7 @@ import io.borough.Borough;
 import io.borough.Deactivation;
 import io.borough.Payload;
 import io.borough.ReadTurn;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.NodeTurns;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;

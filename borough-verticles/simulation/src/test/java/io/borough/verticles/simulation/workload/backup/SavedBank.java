@@ -3,8 +3,8 @@ package io.borough.verticles.simulation.workload.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.codec.Codec;
-import io.borough.codec.StateCodecs;
 import io.borough.impl.client.outbox.StoredMessage;
+import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.message.backup.BackupMessages.BackupFile;
 import io.borough.impl.message.outbox.OutboxMessages.QueueName;
 import io.borough.impl.topology.Arc;

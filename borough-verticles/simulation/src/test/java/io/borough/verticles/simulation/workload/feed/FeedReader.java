@@ -10,7 +10,7 @@ import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Entry;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.feed.FeedWrites.Step;

@@ -6,7 +6,7 @@ import io.borough.Borough;
 import io.borough.Entry;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.probe.Probes;
 import io.borough.info.BackupSpan;
 import io.borough.options.RequestOptions;

@@ -6,7 +6,7 @@ import io.borough.Borough;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.kit.history.History;
 import io.borough.verticles.kit.history.Linearizability;

@@ -2,7 +2,7 @@ package io.borough.verticles.simulation.workload.stream;
 
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.workload.Users;
 import io.vertx.core.Future;

@@ -11,7 +11,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.simulation.workload.Users;

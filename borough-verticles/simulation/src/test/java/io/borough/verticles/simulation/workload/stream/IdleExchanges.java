@@ -8,7 +8,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.error.Failures;
 import io.borough.impl.stream.StreamRoom;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.simulation.cluster.SimulatedNode;

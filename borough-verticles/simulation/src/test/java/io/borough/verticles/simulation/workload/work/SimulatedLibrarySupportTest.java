@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.Borough;
 import io.borough.Internal;
 import io.borough.ServiceActor;
-import io.borough.ServiceCall;
 import io.borough.Timer;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.impl.schema.ActorSchemas;
 import io.borough.impl.schema.Difference;
 import io.borough.options.ActorOptions;
@@ -73,7 +73,7 @@ class SimulatedLibrarySupportTest {
 
     @Override
     public Future<Void> ended() {
-      results.add(ServiceCall.resultJson(turn().taskResult().payload()));
+      results.add(DescribedCall.resultJson(turn().taskResult().payload()));
       return Future.succeededFuture();
     }
 
@@ -121,11 +121,11 @@ class SimulatedLibrarySupportTest {
   void aStoredResultIsReadWithItsGenericTypeAndAllItsDigits() {
     startRun();
     scenario.until(PATIENCE, () -> !results.isEmpty());
-    ServiceCall<List<BigDecimal>> call = ServiceCall.of(Prices.class, prices -> prices.of("tea"));
+    DescribedCall<List<BigDecimal>> call = DescribedCall.of(Prices.class, prices -> prices.of("tea"));
     assertThat(call.method()).isEqualTo("of");
     assertThat(call.arguments()).hasToString("[\"tea\"]");
     assertThat(call.readResult(results.get(0))).isEqualTo(PRICES);
     assertThatThrownBy(() -> call.readResult(Buffer.buffer("{}"))).isInstanceOf(IllegalArgumentException.class);
-    assertThat(ServiceCall.of(Quote.class, Quote::block).readResult(Buffer.buffer("null"))).isNull();
+    assertThat(DescribedCall.of(Quote.class, Quote::block).readResult(Buffer.buffer("null"))).isNull();
   }
 }

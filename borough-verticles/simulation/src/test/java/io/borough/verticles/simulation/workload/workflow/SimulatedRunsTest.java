@@ -3,8 +3,8 @@ package io.borough.verticles.simulation.workload.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.impl.error.Failures;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;

@@ -2,8 +2,8 @@ package io.borough.examples.peers.borough;
 
 import io.borough.Borough;
 import io.borough.Partition;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.examples.peers.harness.Store;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -56,7 +56,7 @@ class BoroughStore implements Store {
         .compose(read -> partition.compareAndPut(
             read.key(), Buffer.buffer(next.apply(read.value().getBytes())), read.revision()))
         .map(true)
-        .recover(cause -> Failures.of(cause).code() == ErrorCode.REVISION_MISMATCH
+        .recover(cause -> cause instanceof BoroughException failure && failure.code() == ErrorCode.REVISION_MISMATCH
             ? Future.succeededFuture(false) : Future.failedFuture(cause)));
   }
 

@@ -1,0 +1,291 @@
+package io.borough.impl.encoding;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import com.fasterxml.jackson.databind.ser.impl.TypeWrappedSerializer;
+import com.fasterxml.jackson.databind.util.LRUMap;
+import io.borough.impl.codec.DataObjects;
+import io.borough.impl.codec.DecimalsAsText;
+import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.OptionalTypes;
+import io.borough.impl.codec.PartsReader;
+import io.borough.impl.codec.StrictScalars;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * Objects as JSON text, by the mapper of {@link JsonMappers}. Nodes of two versions of an application read each other's
+ * objects: a field that the reader does not know is skipped. Every method refuses by {@link IllegalArgumentException}.
+ *
+ * <p>Needs jackson-databind, and so is used only where that is on the class path.
+ */
+final class JacksonObjects {
+  /** Found by its name, because Jackson has it from 2.19 on. */
+  private static final SerializationFeature[] FAIL_ON_INCOMPARABLE_KEYS = Arrays.stream(SerializationFeature.values())
+      .filter(feature -> feature.name().equals("FAIL_ON_ORDER_MAP_BY_INCOMPARABLE_KEY"))
+      .toArray(SerializationFeature[]::new);
+
+  /** Jackson keeps no serializers of a class under another declared type, and finding one takes reflection. */
+  private static final LRUMap<Usage, JsonSerializer<Object>> SERIALIZERS = new LRUMap<>(64, 2_000);
+
+  private static final LRUMap<Type, Readers> READERS = new LRUMap<>(64, 2_000);
+  private static final LRUMap<Type, PartsReader> PARTS = new LRUMap<>(64, 2_000);
+  private static final LRUMap<Type, Writers> WRITERS = new LRUMap<>(64, 2_000);
+
+  /** The readers of a type. They are kept, because making one copies the mapper's settings several times. */
+  private record Readers(ObjectMapper mapper, ObjectReader sent, ObjectReader stored) {
+    static Readers of(Type type) {
+      ObjectMapper mapper = JsonMappers.current();
+      Readers known = READERS.get(type);
+      if (known == null || known.mapper != mapper) {
+        ObjectReader sent = mapper.reader().forType(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+        known = new Readers(mapper, sent, StrictScalars.forStored(sent));
+        READERS.put(type, known);
+      }
+      return known;
+    }
+  }
+
+  /** The writers of what is sent as a declared type, which are kept as the readers are. */
+  private record Writers(ObjectMapper mapper, JavaType declared, ObjectWriter plain, ObjectWriter sorting) {
+    static Writers of(Type type) {
+      ObjectMapper mapper = JsonMappers.current();
+      Writers known = WRITERS.get(type);
+      if (known == null || known.mapper != mapper) {
+        JavaType declared = mapper.constructType(type);
+        ObjectWriter plain =
+            DecimalsAsText.enable(mapper.writer(), declared).without(SerializationFeature.INDENT_OUTPUT);
+        known = new Writers(mapper, declared, plain,
+            plain.with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).withoutFeatures(FAIL_ON_INCOMPARABLE_KEYS));
+        WRITERS.put(type, known);
+      }
+      return known;
+    }
+  }
+
+  /** A class whose objects are written where a type is declared. */
+  private record Usage(ObjectMapper mapper, JavaType declared, Class<?> actual) {
+    JsonSerializer<Object> serializer(SerializerProvider provider) throws IOException {
+      JavaType type = !declared.hasGenericTypes() ? provider.constructType(actual)
+          : declared.isArrayType() ? declared : provider.constructSpecializedType(declared, actual);
+      TypeSerializer typeIds = provider.findTypeSerializer(declared.isJavaLangObject() ? type : declared);
+      JsonSerializer<Object> serializer =
+          provider.findPrimaryPropertySerializer(typeIds == null && losesArguments(type) ? declared : type, null);
+      return typeIds == null ? serializer : new TypeWrappedSerializer(typeIds, serializer);
+    }
+
+    /** An inner class, such as that of a map's values, takes its type arguments from an object that is not known. */
+    private boolean losesArguments(JavaType own) {
+      boolean writable = declared.isConcrete() || declared.isContainerType() || declared.hasRawClass(Iterable.class)
+          || declared.hasRawClass(Map.Entry.class);
+      JavaType[] arguments = own.findTypeParameters(declared.getRawClass());
+      return writable && IntStream.range(0, Math.min(arguments.length, declared.containedTypeCount()))
+          .anyMatch(i -> !arguments[i].isTypeOrSubTypeOf(declared.containedType(i).getRawClass()));
+    }
+  }
+
+  private JacksonObjects() {}
+
+  /** Returns whether a type leaves it to the reader what to make of the JSON, as a generic record's class does. */
+  static boolean isUntyped(Type type) {
+    return type instanceof Class<?> raw ? raw == Object.class || raw.getTypeParameters().length > 0
+        : type instanceof JavaType resolved && resolved.isJavaLangObject();
+  }
+
+  /** Writes an object as it is stored: as its own class, with decimals as numbers. */
+  static Buffer toStored(Object value) {
+    try {
+      return Buffer.buffer(JsonMappers.current().writeValueAsBytes(value));
+    } catch (IOException | StackOverflowError e) {
+      throw refused(e);
+    }
+  }
+
+  /**
+   * Writes an object as it is sent.
+   *
+   * @param type as which the receiver reads it
+   * @param sorted whether the entries of maps are sorted by their keys, as far as these have an order
+   */
+  static byte[] toSent(Object value, Type type, boolean sorted) {
+    Writers writers = Writers.of(type);
+    Declared declared = new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass()));
+    try {
+      byte[] text = sorted ? sorted(writers.sorting, declared) : null;
+      return text != null ? text : writers.plain.writeValueAsBytes(declared);
+    } catch (IOException | StackOverflowError e) {
+      throw refused(e);
+    }
+  }
+
+  /** Writes an object as {@link NormalizedJson}. */
+  static String toNormalized(Object value, Type type) {
+    if (value instanceof String text) {
+      return NormalizedJson.quoted(text);
+    } else if (value instanceof Integer || value instanceof Long || value instanceof Boolean) {
+      return value.toString();
+    }
+    Writers writers = Writers.of(type);
+    try {
+      return NormalizedJson.write(writers.plain,
+          new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass())));
+    } catch (IOException | StackOverflowError e) {
+      throw refused(e);
+    }
+  }
+
+  /** Returns null if that fails, as it does for keys without an order. Any other failure recurs without sorting. */
+  private static byte[] sorted(ObjectWriter writer, Declared value) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try (JsonGenerator json = new WholeMaps(writer.createGenerator(text))) {
+      writer.writeValue(json, value);
+    } catch (IOException e) {
+      return null;
+    }
+    return text.toByteArray();
+  }
+
+  /** Reads a stored value, with the few checks of {@link StrictScalars#forStored}. */
+  static <T> T fromStored(Buffer text, Type type) {
+    return decode(Readers.of(type).stored, text);
+  }
+
+  /** Returns what reads stored values in two steps, with the results of {@link #fromStored}. */
+  static PartsReader partsReader(Type type) {
+    PartsReader known = PARTS.get(type);
+    if (known == null || !known.reads(type, JsonMappers.current())) {
+      Readers readers = Readers.of(type);
+      known = new PartsReader(readers.mapper, readers.stored, type);
+      PARTS.put(type, known);
+    }
+    return known;
+  }
+
+  /** Reads the text of one JSON value. */
+  static <T> T decode(Buffer text, Type type) {
+    return OwnJson.isUsedFor(type) ? ofOwnJson(text, type) : decode(Readers.of(type).sent, text);
+  }
+
+  @SuppressWarnings("unchecked") // the caller has named the type
+  private static <T> T ofOwnJson(Buffer text, Type type) {
+    return (T) DataObjects.fromJson(JsonText.of(text).tree(), type);
+  }
+
+  private static <T> T decode(ObjectReader reader, Buffer text) {
+    try {
+      return reader.readValue(text.getBytes());
+    } catch (IOException e) {
+      throw refused(e);
+    }
+  }
+
+  /** Reads an object as one value, or an array as one value for each type. */
+  static Object[] decodeAll(JsonText text, Type[] types) {
+    ObjectMapper mapper = JsonMappers.current();
+    try (JsonParser parser = mapper.createParser(text.bytes().getBytes())) {
+      if (text.isArray()) {
+        parser.nextToken();
+      }
+      Object[] values = new Object[types.length];
+      for (int i = 0; i < types.length; i++) {
+        parser.nextToken();
+        try {
+          values[i] = OwnJson.isUsedFor(types[i])
+              ? DataObjects.fromJson(read(mapper, parser, mapper.constructType(Object.class)), types[i])
+              : read(mapper, parser, Readers.of(types[i]).sent.getValueType());
+        } catch (JsonMappingException e) {
+          throw new IllegalArgumentException(ReadFailures.describe(e, types.length > 1 ? "value " + (i + 1) : ""), e);
+        }
+      }
+      return values;
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(e.getOriginalMessage(), e); // without a place in text that no caller has sent
+    } catch (IOException e) {
+      throw refused(e);
+    }
+  }
+
+  /** A whole argument or result that is declared as an {@code Object} is JSON of Vert.x, as a payload's body is. */
+  @SuppressWarnings("unchecked") // the names of JSON are text
+  private static Object read(ObjectMapper mapper, JsonParser parser, JavaType type) throws IOException {
+    if (parser.hasToken(JsonToken.VALUE_NULL) && !type.isPrimitive() && !OptionalTypes.includes(type.getRawClass())) {
+      return null;
+    }
+    Object value = mapper.readValue(parser, type);
+    if (!type.isJavaLangObject()) {
+      return value;
+    }
+    return value instanceof Map<?, ?> map ? new JsonObject((Map<String, Object>) map)
+        : value instanceof List<?> list ? new JsonArray(list) : value;
+  }
+
+  private static IllegalArgumentException refused(Throwable cause) {
+    return cause instanceof StackOverflowError ? Codecs.tooDeep()
+        : new IllegalArgumentException(cause.getMessage(), cause);
+  }
+
+  /**
+   * A value that is written as a field of its declared type is: with all fields of its own class, and with the type
+   * type ids that its reader expects. Jackson's writer for a declared type would omit the fields of subclasses, and its
+   * writer for an object the type ids of a list's elements.
+   */
+  private record Declared(Object value, Usage usage) implements JsonSerializable {
+    @Override
+    public void serialize(JsonGenerator json, SerializerProvider provider) throws IOException {
+      JsonSerializer<Object> serializer = SERIALIZERS.get(usage);
+      if (serializer == null) {
+        serializer = usage.serializer(provider);
+        SERIALIZERS.put(usage, serializer);
+      }
+      serializer.serialize(value, json, provider);
+    }
+
+    @Override
+    public void serializeWithType(JsonGenerator json, SerializerProvider provider, TypeSerializer ofThisRecord)
+        throws IOException {
+      serialize(json, provider);
+    }
+  }
+
+  /** Fails where sorting would drop an entry: the keys 1.0 and 1.00 differ, and compare as equal. */
+  private static final class WholeMaps extends JsonGeneratorDelegate {
+    WholeMaps(JsonGenerator json) {
+      super(json, true);
+    }
+
+    @Override
+    public void writeStartObject(Object value) throws IOException {
+      if (value instanceof Map<?, ?> map && !(map instanceof SortedMap<?, ?>)
+          && map.keySet().stream().allMatch(key -> key instanceof Comparable<?>)
+          && !map.keySet().stream().allMatch(key -> key instanceof String)
+          && new TreeSet<>(map.keySet()).size() < map.size()) {
+        throw new IOException("two keys of a map compare as equal");
+      }
+      super.writeStartObject(value);
+    }
+  }
+}

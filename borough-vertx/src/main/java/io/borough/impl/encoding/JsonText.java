@@ -1,0 +1,120 @@
+package io.borough.impl.encoding;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import io.borough.impl.codec.ExactNumbers;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.jackson.DatabindCodec;
+import io.vertx.core.json.jackson.JacksonCodec;
+import java.io.IOException;
+
+/**
+ * The text of a JSON value whose syntax was checked. A body travels in this form until its reader names a type, because
+ * a tree of doubles would round its numbers. For nodes, not for applications. Needs no jackson-databind.
+ *
+ * <p>Thread: any.
+ */
+public final class JsonText {
+  private final Buffer bytes;
+  private final JsonToken first;
+  private final int size;
+
+  private JsonText(Buffer bytes, JsonToken first, int size) {
+    this.bytes = bytes;
+    this.first = first;
+    this.size = size;
+  }
+
+  /**
+   * Checks JSON that a node has written.
+   *
+   * @param bytes kept, not copied
+   * @return the text
+   * @throws IllegalArgumentException when the bytes are not one JSON value, or exceed a limit of Jackson's parser
+   */
+  public static JsonText of(Buffer bytes) {
+    try (JsonParser parser = JacksonCodec.createParser(bytes)) {
+      JsonToken first = parser.nextToken();
+      if (first == null) {
+        throw new IllegalArgumentException("there is no JSON value");
+      }
+      int size = 0;
+      if (first.isStructStart()) {
+        for (JsonToken next = parser.nextToken(); !next.isStructEnd(); next = parser.nextToken()) {
+          size += next == JsonToken.FIELD_NAME ? 0 : 1;
+          parser.skipChildren();
+        }
+      }
+      if (parser.nextToken() != null) {
+        throw new IllegalArgumentException("there is more text after the JSON value");
+      }
+      return new JsonText(bytes, first, size);
+    } catch (IOException | DecodeException e) {
+      throw refused(e);
+    }
+  }
+
+  /**
+   * Checks JSON that a client has written, and removes its white space, so that equal requests have equal bytes.
+   *
+   * @param bytes any bytes
+   * @return the text, whose numbers have the digits that were sent
+   * @throws IllegalArgumentException as {@link #of} does, and when an object has two different values for one name
+   */
+  public static JsonText compact(Buffer bytes) {
+    try (JsonParser parser = JacksonCodec.createParser(bytes)) {
+      return of(CompactJson.copy(parser));
+    } catch (IOException | DecodeException e) {
+      throw refused(e);
+    }
+  }
+
+  private static IllegalArgumentException refused(Exception cause) {
+    return new IllegalArgumentException(
+        cause instanceof JsonProcessingException json ? json.getOriginalMessage() : cause.getMessage(), cause);
+  }
+
+  /** {@return the text itself, which must not be changed} */
+  public Buffer bytes() {
+    return bytes;
+  }
+
+  /** {@return whether the value is an object} */
+  public boolean isObject() {
+    return first == JsonToken.START_OBJECT;
+  }
+
+  /** {@return whether the value is an array} */
+  public boolean isArray() {
+    return first == JsonToken.START_ARRAY;
+  }
+
+  /** {@return the number of an array's elements or of an object's fields; 0 for any other value} */
+  public int size() {
+    return size;
+  }
+
+  /**
+   * Decodes the value. A number with a fraction is a {@link Double}, or a {@link java.math.BigDecimal} where a double
+   * would be another number.
+   *
+   * @return a new JsonObject or JsonArray, a simple value or null
+   */
+  public Object tree() {
+    return tree(bytes);
+  }
+
+  /**
+   * Decodes any bytes as {@link #tree()} does.
+   *
+   * @throws DecodeException when they are not JSON
+   */
+  static Object tree(Buffer bytes) {
+    JsonParser parser = new ExactNumbers(JacksonCodec.createParser(bytes));
+    return Json.CODEC instanceof DatabindCodec ? DatabindCodec.fromParser(parser, Object.class) // as it is configured
+        : JacksonCodec.fromParser(parser, Object.class);
+  }
+}

@@ -1,0 +1,116 @@
+package io.borough.impl.encoding;
+
+import io.borough.codec.Codec;
+import io.vertx.core.buffer.Buffer;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The JSON codecs of declared state, which refuse at once what they could write and never read. For actors'
+ * declarations; applications use {@link Codec#of(Class)}.
+ */
+public final class StateCodecs {
+  /** The classes that have passed the check. Every actor declares its state, and the check is slow. */
+  private static final ClassValue<Boolean> CHECKED = new ClassValue<>() {
+    @Override
+    protected Boolean computeValue(Class<?> type) {
+      if (type.getTypeParameters().length > 0) {
+        throw new IllegalArgumentException(type.getName() + " lacks its type arguments: give the codec"
+            + " Codec.generic(new TypeReference<" + type.getSimpleName() + "<...>>() {})");
+      }
+      return check(type);
+    }
+  };
+
+  /** The same for generic types, by the class that names them, whose loader can then be collected. */
+  private static final ClassValue<Map<Type, Boolean>> GENERIC = new ClassValue<>() {
+    @Override
+    protected Map<Type, Boolean> computeValue(Class<?> reference) {
+      return new ConcurrentHashMap<>(2);
+    }
+  };
+
+  private StateCodecs() {}
+
+  /**
+   * Returns a codec with the bytes of {@link Codec#of(Class)}.
+   *
+   * @param type a class without type parameters
+   * @param <T> the type
+   * @return the codec
+   * @throws IllegalArgumentException when Jackson cannot read the class
+   */
+  public static <T> Codec<T> of(Class<T> type) {
+    CHECKED.get(type);
+    return new StateJson<>(type, JacksonObjects::toStored);
+  }
+
+  /**
+   * Returns a codec for the values of a view's rows, whose types are not declared.
+   *
+   * @param type the class of an object
+   * @param <T> the type
+   * @return a codec with the bytes of {@link Codec#of(Class)}
+   */
+  public static <T> Codec<T> ofErased(Class<T> type) {
+    JsonValues.requireDatabind(type);
+    if (!JacksonObjects.isUntyped(type) && !Iterable.class.isAssignableFrom(type)
+        && !Map.class.isAssignableFrom(type)) {
+      return Codecs.jackson(type);
+    }
+    return Codecs.json(type, value -> {
+      Buffer text = JacksonObjects.toStored(value);
+      ReadBack.checkElements(value);
+      return text;
+    }, text -> JacksonObjects.fromStored(text, type));
+  }
+
+  /**
+   * Returns the type that a codec stores: as JSON if that is its content type, and otherwise as {@link Codec#ordered}.
+   *
+   * @param codec any codec
+   * @return null for a codec that the application has implemented
+   */
+  public static Type typeOf(Codec<?> codec) {
+    return codec instanceof Codecs.Typed<?> typed ? typed.type() : null;
+  }
+
+  /**
+   * Names a stored key in a failure.
+   *
+   * @param keys its codec
+   * @param key its bytes
+   * @return "the key" with the decoded key, or with its percent-encoded bytes when they cannot be decoded
+   */
+  public static String describeKey(Codec<?> keys, Buffer key) {
+    try {
+      Object decoded = keys.decode(key);
+      return "the key " + (decoded instanceof Buffer ? percentEncoded(key) : decoded);
+    } catch (RuntimeException e) { // also anything that a user's codec throws
+      return "the key " + percentEncoded(key);
+    }
+  }
+
+  private static String percentEncoded(Buffer bytes) {
+    StringBuilder text = new StringBuilder();
+    for (byte each : bytes.getBytes()) {
+      text.append(each > ' ' && each <= '~' && each != '%' ? Character.toString(each) : "%%%02X".formatted(each));
+    }
+    return text.toString();
+  }
+
+  /** Returns a codec that writes values as their declared type, which decides on the type ids of elements. */
+  public static <T> Codec<T> generic(Class<?> reference, Type type) {
+    GENERIC.get(reference).computeIfAbsent(type, StateCodecs::check);
+    return new StateJson<>(type, value -> Buffer.buffer(JacksonObjects.toSent(value, type, false)));
+  }
+
+  private static boolean check(Type type) {
+    try {
+      return JsonValues.requireReadable(type, true);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(type.getTypeName() + " cannot be read from JSON: " + e.getMessage(), e);
+    }
+  }
+}

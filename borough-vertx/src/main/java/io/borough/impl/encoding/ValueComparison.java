@@ -1,0 +1,265 @@
+package io.borough.impl.encoding;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.borough.impl.codec.ValueWarnings;
+import io.borough.impl.encoding.ValueFields.StateField;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+
+/**
+ * Compares an object with what was read from its JSON, field by field: an application's {@code equals} may be missing
+ * or compare only an id. A changed key of a map is refused, since its entry is not found again. Any other difference
+ * may be harmless, as that of a cache is, and becomes a warning.
+ */
+final class ValueComparison {
+  private static final int MAX_DEPTH = 200;
+  private static final ValueFields FIELDS = new ValueFields();
+  private static final Set<Object> EMPTY =
+      Set.of(Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());
+
+  private static final ClassValue<Boolean> HAS_EQUALS = new ClassValue<>() {
+    @Override
+    protected Boolean computeValue(Class<?> type) {
+      return Arrays.stream(type.getMethods())
+          .noneMatch(method -> method.getName().equals("equals") && method.getDeclaringClass() == Object.class);
+    }
+  };
+
+  private final String typeName;
+  private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>(4));
+  private final Set<String> differences = new LinkedHashSet<>();
+  private StateField field; // the innermost one, or the first on the path that is not in the JSON; null at the root
+  private int depth;
+  private String refusal;
+
+  private ValueComparison(String typeName) {
+    this.typeName = typeName;
+  }
+
+  /** Reports each difference to {@link ValueWarnings}, or throws {@link IllegalArgumentException} for a map's key. */
+  static void check(String typeName, Object written, Object read, boolean refusesKeys) {
+    ValueComparison comparison = new ValueComparison(typeName);
+    try {
+      comparison.compare(written, read);
+    } catch (Throwable e) { // from a user's hashCode or collection, which writing does not need
+      comparison.report("cannot be compared, because of a " + e.getClass().getName());
+    }
+    if (comparison.refusal != null && refusesKeys) {
+      throw new IllegalArgumentException(comparison.refusal);
+    } else if (comparison.refusal != null) {
+      ValueWarnings.report(comparison.refusal);
+    }
+    comparison.differences.forEach(ValueWarnings::report);
+  }
+
+  private void compare(Object written, Object read) {
+    if (written == read || written instanceof String && written.equals(read) || depth == MAX_DEPTH) {
+      return;
+    }
+    depth++;
+    if (written == null) {
+      expect(read instanceof JsonNode || EMPTY.contains(read), "is null, and is read with a value");
+    } else if (read == null) {
+      expect(written instanceof JsonNode node && (node.isNull() || node.isMissingNode()), "is read as null");
+    } else if (written instanceof Map<?, ?> map && read instanceof Map<?, ?> other) {
+      compareMaps(map, other);
+    } else if (written instanceof Collection<?> all && read instanceof Collection<?> other) {
+      compareCollections(all, other);
+    } else if (written instanceof Object[] all && read instanceof Object[] other) {
+      compareCollections(Arrays.asList(all), Arrays.asList(other));
+    } else if (written instanceof Map.Entry<?, ?> entry && read instanceof Map.Entry<?, ?> other) {
+      compareKeys(entry.getKey(), other.getKey());
+      compare(entry.getValue(), other.getValue());
+    } else if (!isJson(written) || !isJson(read)) { // the numbers of JSON have no classes to keep
+      compareObjects(written, read);
+    } else if (!isInJson()) {
+      expect(treeOf(written).equals(treeOf(read)), "is read with another value");
+    }
+    depth--;
+  }
+
+  private static boolean isJson(Object value) {
+    return value instanceof JsonObject || value instanceof JsonArray || value instanceof JsonNode;
+  }
+
+  private static JsonNode treeOf(Object value) {
+    return JacksonObjects.fromStored(JacksonObjects.toStored(value), JsonNode.class);
+  }
+
+  private void compareObjects(Object written, Object read) {
+    Class<?> type = written.getClass();
+    if (type != read.getClass()) {
+      report("has a " + type.getName() + ", which is read as a " + read.getClass().getName()
+          + ": declare its class, or name it by @JsonTypeInfo");
+    } else if (written instanceof Optional<?> optional) {
+      compare(optional.orElse(null), ((Optional<?>) read).orElse(null));
+    } else if (written instanceof AtomicReference<?> reference) {
+      compare(reference.get(), ((AtomicReference<?>) read).get());
+    } else if (ValueFields.isOfJdk(type) || written instanceof Enum<?> || written instanceof Buffer) {
+      expect(isSameScalar(written, read), "is read with another value");
+    } else if (written instanceof Record || isFirstVisit(written, read)) {
+      compareFields(written, read);
+    }
+  }
+
+  private static boolean isSameScalar(Object written, Object read) {
+    if (written instanceof Calendar one && read instanceof Calendar other) {
+      return one.compareTo(other) == 0 && one.getTimeZone().hasSameRules(other.getTimeZone());
+    } else if (written instanceof URL) { // its equals resolves the host
+      return written.toString().equals(read.toString());
+    } else if (HAS_EQUALS.get(written.getClass()) || written.getClass().isArray()) {
+      return Objects.deepEquals(written, read);
+    }
+    boolean hasText = written instanceof Number || written instanceof CharSequence || written instanceof AtomicBoolean
+        || written instanceof Pattern;
+    return !hasText || written.toString().equals(read.toString()); // a lock has nothing to compare
+  }
+
+  private void compareFields(Object written, Object read) {
+    StateField outer = field;
+    boolean inJson = isInJson();
+    for (StateField each : FIELDS.get(written.getClass())) {
+      field = inJson ? each : outer;
+      compare(each.of(written), each.of(read));
+    }
+    field = outer;
+  }
+
+  private void compareMaps(Map<?, ?> written, Map<?, ?> read) {
+    if (isFirstVisit(written, read)) {
+      compareContainers(written, read);
+      expect(written.size() == read.size(), "is read with another number of entries");
+      pair(written.keySet(), read.keySet(), (key, other) -> {
+        compareKeys(key, other);
+        compare(written.get(key), read.get(other));
+      });
+    }
+  }
+
+  private void compareKeys(Object written, Object read) {
+    if (written != null && !ValueFields.isOfJdk(written.getClass()) && written.getClass().isInstance(read)
+        && HAS_EQUALS.get(written.getClass()) && !written.equals(read) && isInJson()) {
+      refusal = place() + " has a key of " + written.getClass().getName() + " that is read as another key: give that"
+          + " class a @JsonValue text and a @JsonCreator that reads it, or use a list";
+    } else {
+      compare(written, read);
+    }
+  }
+
+  private void compareCollections(Collection<?> written, Collection<?> read) {
+    if (!isFirstVisit(written, read)) {
+      return;
+    }
+    compareContainers(written, read);
+    if (written.size() != read.size()) {
+      report("is read with another number of elements");
+    } else if (read instanceof Set<?>) {
+      pair(written, read, this::compare);
+      if ((written instanceof LinkedHashSet<?> || written instanceof SortedSet<?>) && written.equals(read)) {
+        expect(Arrays.equals(written.toArray(), read.toArray()), "is read in another order: declare the set's class");
+      }
+    } else {
+      expect(field == null || !(written instanceof Set<?>), "has a set, which is read as a list: declare a Set");
+      Iterator<?> others = read.iterator();
+      written.forEach(element -> compare(element, others.next()));
+    }
+  }
+
+  /** Compares what a map or a collection has besides its content. */
+  private void compareContainers(Object written, Object read) {
+    expect(comparatorOf(written) == null || comparatorOf(read) != null, "is read without its comparator");
+    if (written.getClass() == read.getClass()) {
+      compareFields(written, read);
+    } else {
+      expect(!(written instanceof PriorityQueue<?>), "is read without its priorities: declare a PriorityQueue");
+    }
+  }
+
+  private static Comparator<?> comparatorOf(Object container) {
+    Comparator<?> comparator = container instanceof SortedMap<?, ?> map ? map.comparator()
+        : container instanceof SortedSet<?> set ? set.comparator()
+        : container instanceof PriorityQueue<?> queue ? queue.comparator() : null;
+    return Comparator.naturalOrder().equals(comparator) ? null : comparator;
+  }
+
+  /** Pairs equal elements, and the rest in the order of their JSON, which needs no {@code equals}. */
+  private static void pair(Collection<?> written, Collection<?> read, BiConsumer<Object, Object> pairs) {
+    Map<Object, Object> unpaired = new HashMap<>();
+    read.forEach(element -> unpaired.put(element, element));
+    List<Object> missing = new ArrayList<>();
+    for (Object element : written.toArray()) { // a copy, since a lookup reorders a map that is in the order of access
+      if (unpaired.containsKey(element)) {
+        pairs.accept(element, unpaired.remove(element));
+      } else {
+        missing.add(element);
+      }
+    }
+    if (!missing.isEmpty() && !unpaired.isEmpty()) {
+      Iterator<Object> others = sortedByJson(unpaired.keySet()).iterator();
+      sortedByJson(missing).stream().limit(unpaired.size()).forEach(element -> pairs.accept(element, others.next()));
+    }
+  }
+
+  private static List<Object> sortedByJson(Collection<Object> elements) {
+    Map<Object, String> texts = new IdentityHashMap<>();
+    for (Object element : elements) {
+      try {
+        texts.put(element, JacksonObjects.toStored(element).toString());
+      } catch (IllegalArgumentException e) { // a key needs no other form than its text
+        texts.put(element, element.toString());
+      }
+    }
+    return elements.stream().sorted(Comparator.comparing(texts::get)).toList();
+  }
+
+  /** Ends a cycle, which the fields that are not in the JSON may form. */
+  private boolean isFirstVisit(Object written, Object read) {
+    return Collections.addAll(visited, written, read); // either may be shared, as an empty list is
+  }
+
+  private boolean isInJson() {
+    return field == null || field.inJson();
+  }
+
+  private String place() {
+    return field == null ? typeName : field.name();
+  }
+
+  private void expect(boolean same, String difference) {
+    if (!same) {
+      report(difference);
+    }
+  }
+
+  private void report(String difference) {
+    differences.add(place() + " " + (isInJson() ? difference
+        : "is not restored from the JSON: mark it @JsonProperty, or transient if it is a cache"));
+  }
+}

@@ -1,0 +1,108 @@
+package io.borough.impl.encoding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.borough.codec.Codec;
+import io.borough.testing.UnitTest;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** The codecs of declared state. */
+@UnitTest
+class OrderedCodecsTest {
+  enum Status { PAID, OPEN }
+
+  record Key(String user, int number) {}
+
+  private static <T> void assertAscending(Class<T> type, List<T> keys) {
+    Codec<T> codec = Codec.ordered(type);
+    assertThat(keys).map(key -> codec.decode(codec.encode(key))).isEqualTo(keys);
+    for (int i = 1; i < keys.size(); i++) {
+      assertThat(Arrays.compareUnsigned(codec.encode(keys.get(i - 1)).getBytes(), codec.encode(keys.get(i)).getBytes()))
+          .as("%s before %s", keys.get(i - 1), keys.get(i)).isNegative();
+    }
+  }
+
+  private static <T> String hex(Class<T> type, T key) {
+    return HexFormat.of().formatHex(Codec.ordered(type).encode(key).getBytes());
+  }
+
+  @Test
+  void bytesSortAsTheirKeysDo() {
+    assertAscending(String.class, List.of("", "a", "a\0", "ab", "b", "é"));
+    assertAscending(long.class, List.of(Long.MIN_VALUE, -1L, 0L, 255L, 256L, Long.MAX_VALUE));
+    assertAscending(Integer.class, List.of(Integer.MIN_VALUE, -1, 0, Integer.MAX_VALUE));
+    assertAscending(Short.class, List.of(Short.MIN_VALUE, (short) 0, Short.MAX_VALUE));
+    assertAscending(Byte.class, List.of(Byte.MIN_VALUE, (byte) 0, Byte.MAX_VALUE));
+    assertAscending(Boolean.class, List.of(false, true));
+    assertAscending(Double.class, List.of(Double.NEGATIVE_INFINITY, -2.0, -1.5, -0.0, 0.0, 1e-300, 2.0, Double.NaN));
+    assertAscending(Float.class, List.of(-1.1f, -0.1f, 0f, Float.MAX_VALUE));
+    assertAscending(Instant.class,
+        List.of(Instant.MIN, Instant.EPOCH.minusNanos(1), Instant.EPOCH, Instant.EPOCH.plusNanos(1), Instant.MAX));
+    assertAscending(Duration.class, List.of(Duration.ofNanos(-1), Duration.ZERO, Duration.ofDays(1)));
+    assertAscending(LocalDate.class, List.of(LocalDate.MIN, LocalDate.EPOCH, LocalDate.MAX));
+    assertAscending(LocalTime.class, List.of(LocalTime.MIN, LocalTime.NOON, LocalTime.MAX));
+    assertAscending(LocalDateTime.class, List.of(LocalDateTime.MIN, LocalDate.EPOCH.atStartOfDay(), LocalDateTime.MAX));
+    assertAscending(UUID.class, List.of(new UUID(0, 1), new UUID(0, -1), new UUID(1, 0), new UUID(-1, 0)));
+    assertAscending(Status.class, List.of(Status.OPEN, Status.PAID));
+    assertAscending(Key.class,
+        List.of(new Key("", 9), new Key("a", -1), new Key("a", 0), new Key("a\0", -5), new Key("ab", -9)));
+  }
+
+  @Test
+  void keysAreTheseBytes() {
+    assertThat(hex(String.class, "é")).isEqualTo("c3a9");
+    assertThat(List.of(hex(Long.class, -2L), hex(Integer.class, -2), hex(Short.class, (short) -2),
+        hex(Byte.class, (byte) -2), hex(LocalDate.class, LocalDate.of(1969, 12, 30)))).containsOnly("7ffffffffffffffe");
+    assertThat(List.of(hex(Boolean.class, true), hex(LocalTime.class, LocalTime.ofNanoOfDay(1))))
+        .containsOnly("8000000000000001");
+    assertThat(List.of(hex(Double.class, 1.0), hex(Float.class, -1f)))
+        .containsExactly("bff0000000000000", "400fffffffffffff");
+    assertThat(List.of(hex(Instant.class, Instant.ofEpochSecond(1, 2)), hex(Duration.class, Duration.ofSeconds(1, 2)),
+        hex(LocalDateTime.class, LocalDateTime.of(1970, 1, 1, 0, 0, 1, 2))))
+        .containsOnly("80000000000000018000000000000002");
+    assertThat(hex(UUID.class, new UUID(1, -2))).isEqualTo("0000000000000001fffffffffffffffe");
+    assertThat(hex(Status.class, Status.PAID)).isEqualTo("50414944");
+    assertThat(hex(Key.class, new Key("a", 1))).isEqualTo("610000" + "80" + "00ff".repeat(6) + "010000");
+  }
+
+  @Test
+  void bytesOfNoKeyAreRefused() {
+    for (Class<?> type : List.of(Integer.class, Boolean.class, Instant.class, LocalDate.class, Status.class, Key.class,
+        UUID.class)) {
+      for (Buffer bytes : List.of(Buffer.buffer(), Buffer.buffer("a\0"), Codec.int64().encode(Long.MAX_VALUE))) {
+        assertThatIllegalArgumentException().as("%s", type).isThrownBy(() -> Codec.ordered(type).decode(bytes));
+      }
+    }
+    assertThatIllegalArgumentException().isThrownBy(() -> Codec.ordered(Key.class).encode(new Key(null, 1)));
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes(@JsonSubTypes.Type(value = Circle.class, name = "circle"))
+  interface Shape {}
+
+  record Circle(int radius) implements Shape {}
+
+  record Unlisted(int side) implements Shape {}
+
+  @Test
+  void aGenericValueKeepsTheClassesOfItsElementsAndAnUnreadableOneIsNotEncoded() {
+    Codec<List<Shape>> shapes = Codec.generic(new TypeReference<List<Shape>>() {});
+    assertThat(shapes.decode(shapes.encode(List.of(new Circle(1))))).containsExactly(new Circle(1));
+    assertThatIllegalArgumentException().isThrownBy(() -> shapes.encode(List.of(new Unlisted(1))));
+    assertThatIllegalArgumentException().isThrownBy(() -> StateCodecs.of(Shape.class).encode(new Unlisted(1)));
+  }
+}
