@@ -36,7 +36,6 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.ErasureLedger;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.cli.BoroughCommand;
-import io.borough.verticles.storage.rocks.OverlaidRocksDb;
 import io.vertx.core.VerticleBase;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -489,6 +488,12 @@ class ArchitectureTest {
         .should().dependOnClassesThat().resideInAPackage("io.vertx.ext.healthchecks..").check(classes);
     noClasses().that().resideOutsideOfPackages("io.borough.examples..", "io.borough.web")
         .should().dependOnClassesThat().resideInAPackage("io.borough.web").check(classes);
+  }
+
+  /** Code that only lets an old program run is deleted, and the changelog has the upgrade step. */
+  @Test
+  void nothingIsDeprecated() {
+    noClasses().should().dependOnClassesThat().belongToAnyOf(Deprecated.class).check(classes);
   }
 
   @Test

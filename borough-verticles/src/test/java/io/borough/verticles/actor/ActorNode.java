@@ -112,7 +112,8 @@ final class ActorNode implements AutoCloseable {
     this.vertx = vertx;
     this.turns = new DeploymentRegistry(ofActors);
     await(client.open(vertx, "c1"));
-    RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP, FeatureLevel.NEWEST);
+    RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP,
+        FeatureLevel.NEWEST);
     client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     lead(7);

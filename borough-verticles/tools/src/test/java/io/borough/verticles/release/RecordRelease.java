@@ -153,7 +153,7 @@ public final class RecordRelease {
 
     private Writer() {}
 
-    /** Starts the node of a compiled program once for each method that follows, and halts right after the last method. */
+    /** Starts the node of a compiled program once for each method that follows, and halts right after the last one. */
     public static void main(String[] arguments) {
       try {
         ReleasedProgram program = new ReleasedProgram(Path.of(arguments[0]));

@@ -104,7 +104,7 @@ public final class SweepClient {
   private Future<Page<Buffer, PendingCount>> page(ClientState.Parts parts, Position<Buffer> from, String pattern,
       List<String> patterns, long timeoutMs) {
     return ShardWalk.ask(state, from.point(), (shard, _) ->
-        new PendingRequest(shard, from.point(), from.after(), pattern, patterns),
+            new PendingRequest(shard, from.point(), from.after(), pattern, patterns),
         RetryPolicy.LONG_READ, timeoutMs, (PendingPage page) ->
         new Page<>(page.counts(), page.next() == null ? null : new Position<>(from.point(), page.next()), page.end()));
   }

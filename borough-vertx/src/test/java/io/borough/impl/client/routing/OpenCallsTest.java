@@ -171,7 +171,8 @@ class OpenCallsTest {
     List<Future<?>> refused = List.of(partition.get(null), partition.get(KEY, null), partition.getEntry(KEY, null),
         partition.getMany(null), partition.put(null, KEY), partition.put(KEY, null), partition.delete(null),
         partition.clear(null), partition.batch().clear(null).write(), partition.approximateSize(null),
-        ((PartitionClient) partition).compact(null), ((PartitionClient) partition).property(null), partition.iterator(null).next());
+        ((PartitionClient) partition).compact(null), ((PartitionClient) partition).property(null),
+        partition.iterator(null).next());
     refused.forEach(each -> assertThat(failureCode(each)).isEqualTo(ErrorCode.INVALID_ARGUMENT));
     Promise<Void> told = Promise.promise();
     partition.scan(null).handler(entry -> { }).exceptionHandler(told::fail);
