@@ -230,8 +230,8 @@ public interface Borough {
    * first written or dropped while the stream flows may be missing or not. The shards read the name of each partition
    * of the cluster, also of those without the prefix. The timeout applies to each short page, not to the whole list.
    *
-   * <p>The stream calls its exception handler once when a shard does not answer in time, and with {@code UNSUPPORTED}
-   * while a node of an earlier version is in the cluster. Its handlers run on the caller's context.
+   * <p>The stream calls its exception handler once when a shard does not answer in time. Its handlers run on the
+   * caller's context.
    *
    * @param prefix the beginning of the names; empty for all but Borough's own {@code .schema/}
    * @return a stream that begins when its handler is set
@@ -267,8 +267,7 @@ public interface Borough {
 
   /**
    * Returns the outboxes that hold a message or a dead letter, also those of dropped partitions, in the order of their
-   * names' hashes. Each shard is read linearizably, one after the other. Fails also with {@code UNSUPPORTED} while a
-   * node of an earlier version is in the cluster.
+   * names' hashes. Each shard is read linearizably, one after the other.
    *
    * @param prefix the beginning of the partitions' names; empty for all
    * @param after the partition behind which to begin; null for the first ones

@@ -158,9 +158,6 @@ public interface Partition {
    * never early. A single wrong clock of a node changes nothing. A new leader, also after a restart, removes what has
    * expired before it serves; after two seconds it serves in any case.
    *
-   * <p>Fails also with {@link io.borough.error.RejectedException} {@code UNSUPPORTED} while a node of an earlier
-   * version is in the cluster.
-   *
    * @param key 0 to {@code maxKeyBytes} bytes
    * @param value 0 to {@code maxValueBytes} bytes
    * @param ttl more than zero, counted from the moment of the write; fractions of a millisecond are rounded up
@@ -245,10 +242,8 @@ public interface Partition {
    * because it runs once, where the data is.
    *
    * <p>Fails with {@link io.borough.error.UnavailableException} {@code UNAVAILABLE} when the partition has changed
-   * during each run or wait until the deadline, or the function has not ended by then; with {@link
-   * io.borough.error.RejectedException} {@code UNSUPPORTED} when it has called {@link Transaction#list} while a node of
-   * an earlier version is in the cluster; and with the function's failure as it is. In all these cases nothing was
-   * written.
+   * during each run or wait until the deadline, or the function has not ended by then; and with the function's failure
+   * as it is. In all these cases nothing was written.
    *
    * @param work called on the caller's context, or on one of the node when the caller has none
    * @param <T> its result
@@ -347,9 +342,6 @@ public interface Partition {
    * gets its reply, and does not bring the partition back. Its bytes also stay in files and feeds, from which {@link
    * Admin#erase} removes them.
    *
-   * <p>Fails also with {@link io.borough.error.RejectedException} {@code UNSUPPORTED} while a node of an earlier
-   * version is in the cluster.
-   *
    * @return the revision of the write, greater than every one before it in this partition
    */
   Future<Long> drop();
@@ -358,8 +350,7 @@ public interface Partition {
    * Sets a timer of the partition, in place of the one with the same id. When it is due, it runs a turn of the
    * partition's actor: {@link PartitionActor#timer}.
    *
-   * <p>Fails also with {@link io.borough.error.RejectedException} {@code PAYLOAD_TOO_LARGE}, and {@code UNSUPPORTED}
-   * while a node of an earlier version is in the cluster.
+   * <p>Fails also with {@link io.borough.error.RejectedException} {@code PAYLOAD_TOO_LARGE}.
    *
    * @param id 1 to 64 bytes of UTF-8
    * @param due when the timer is to run, by the clock of the partition's shard; what is past runs at once
@@ -429,8 +420,7 @@ public interface Partition {
    * ones come before the delayed ones, and those for one receiver stand together, by their numbers.
    *
    * <p>A page is of one moment, so an empty first page means an empty outbox, apart from {@link #deadLetters}. A
-   * message stays listed for a moment after it has taken effect. Fails also with {@code UNSUPPORTED} while a node of an
-   * earlier version is in the cluster, as the methods for dead letters do.
+   * message stays listed for a moment after it has taken effect.
    *
    * @param after the {@link OutboxMessage#cursor()} of the message behind which to begin; null for the first ones
    * @param limit how many at most, 1 to 1,000

@@ -94,8 +94,7 @@ public interface Turn extends ReadTurn {
    * @param due when the timer is to run, by the clock of the partition's shard; what is past runs at once
    * @param payload for the timer's turn: at most 64 KiB and no streams; null for none
    * @return this
-   * @throws io.borough.error.RejectedException as {@link #put(Buffer, Buffer)} does, and {@code PAYLOAD_TOO_LARGE}. The
-   *     turn fails with {@code UNSUPPORTED} while a node of an earlier version is in the cluster
+   * @throws io.borough.error.RejectedException as {@link #put(Buffer, Buffer)} does, and {@code PAYLOAD_TOO_LARGE}
    */
   Turn setTimer(String id, Instant due, Payload payload);
 

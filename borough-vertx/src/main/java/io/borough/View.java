@@ -1,6 +1,5 @@
 package io.borough;
 
-import io.borough.error.ErrorCode;
 import io.borough.info.ViewInfo;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -66,9 +65,7 @@ public interface View {
    *     bytes are {@code INVALID_ARGUMENT}
    * @return the totals, which are 0 when no row has the prefix
    */
-  default Future<ViewTotals> totals(Buffer prefix) {
-    return withoutTotals();
-  }
+  Future<ViewTotals> totals(Buffer prefix);
 
   /**
    * Reads totals as {@link #totals(Buffer)} does, for a caller that has text.
@@ -76,9 +73,7 @@ public interface View {
    * @param parts the key's first components, as {@link ViewTotals#parts()} shows them
    * @return the totals
    */
-  default Future<ViewTotals> totals(List<String> parts) {
-    return withoutTotals();
-  }
+  Future<ViewTotals> totals(List<String> parts);
 
   /**
    * Reads a page of the groups that have one component more than a prefix, in the order of their keys. Waits and fails
@@ -90,9 +85,7 @@ public interface View {
    * @param cursor the {@link ViewGroups#cursor()} of the previous page; null or empty for the first page
    * @return the next groups
    */
-  default Future<ViewGroups> groups(Buffer prefix, ScanOptions options, String cursor) {
-    return withoutTotals();
-  }
+  Future<ViewGroups> groups(Buffer prefix, ScanOptions options, String cursor);
 
   /**
    * Reads groups as {@link #groups(Buffer, ScanOptions, String)} does, for a caller that has text.
@@ -102,9 +95,7 @@ public interface View {
    * @param cursor that of the previous page; null or empty for the first page
    * @return the next groups
    */
-  default Future<ViewGroups> groups(List<String> parts, ScanOptions options, String cursor) {
-    return withoutTotals();
-  }
+  Future<ViewGroups> groups(List<String> parts, ScanOptions options, String cursor);
 
   /**
    * Reads a total or a page, and tells whether it is old. A view that is stuck, behind or being rebuilt keeps serving
@@ -124,10 +115,6 @@ public interface View {
    */
   default <T> Future<ViewReading<T>> dated(Function<View, Future<T>> read) {
     return info().compose(info -> read.apply(this).map(value -> new ViewReading<>(value, info.state(), info.lag())));
-  }
-
-  private <T> Future<T> withoutTotals() {
-    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure(getClass().getName() + " does not read totals"));
   }
 
   /**

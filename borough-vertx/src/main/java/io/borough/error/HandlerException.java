@@ -18,7 +18,6 @@ import java.util.Objects;
  *
  * <p>Over HTTP the response has the status, and code, message and body as JSON. At an exposed address the caller gets
  * a {@code ReplyException} with the status as its code and this JSON as its message.
- * A caller of an earlier version gets {@code HANDLER_FAILED} or {@code TURN_FAILED}.
  *
  * <p>What the failure means, and whether the request may be sent again, is said by the application. Borough itself does
  * not send the request again. A turn that fails has written nothing; what a request handler wrote before stays.

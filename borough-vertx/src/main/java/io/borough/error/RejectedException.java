@@ -78,7 +78,7 @@ public final class RejectedException extends BoroughException {
   /**
    * Returns the body of the first reply to a request that has failed with {@link ErrorCode#REPLY_HAD_STREAMS}.
    *
-   * @return its bytes, for text and JSON in UTF-8; empty for every other code, and from a node of an earlier version
+   * @return its bytes, for text and JSON in UTF-8; empty for every other code
    */
   public Optional<Buffer> storedBody() {
     return Optional.ofNullable(storedBody).map(Buffer::buffer);

@@ -93,7 +93,7 @@ class ClientHandlerTest {
   void theResourcesAreFoundInAJarOnTheModulePath(@TempDir Path folder) throws Exception {
     Path jar = folder.resolve("shipped.jar");
     try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
-      for (String name : List.of("impl/http/ClientRoute.class", "impl/http/ClientRoute$Resource.class",
+      for (String name : List.of("impl/http/route/ClientRoute.class", "impl/http/route/ClientRoute$Resource.class",
           "client/borough.js", "client/borough.d.ts")) {
         out.putNextEntry(new JarEntry("io/borough/" + name));
         try (InputStream in = ClientRoute.class.getResourceAsStream("/io/borough/" + name)) {

@@ -1,7 +1,6 @@
 package io.borough.verticles.erasure;
 
 import io.borough.impl.topology.Arc;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
@@ -28,7 +27,7 @@ record SearchArc(Ring ring, ShardId shard, Arc stored) {
   /** Returns whether the leader should log the shard's own arc when a search finds nothing. */
   boolean mayShrink() {
     Arc own = ring == null || shard.isSystem() ? null : ring.arcOf(shard);
-    return own != null && ring.featureLevel() >= FeatureLevel.LEVEL_12 && !(isKnown() && own.covers(stored));
+    return own != null && !(isKnown() && own.covers(stored));
   }
 
   /** Returns how many shards a search asks. */

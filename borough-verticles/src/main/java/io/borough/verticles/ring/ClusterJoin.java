@@ -218,13 +218,13 @@ final class ClusterJoin {
   /** Returns whether the ring has this node's addresses, and shows it as UP or DRAINING. */
   private boolean isRowUpToDate() {
     RingNode row = node.row();
-    return row != null && row.equals(node.ring().row(node.own()).withState(row.state()).withLife(row.life()))
+    return row != null && row.equals(node.own().withState(row.state()).withLife(row.life()))
         && (row.state() == NodeState.UP || row.state() == NodeState.DRAINING);
   }
 
   private boolean isLifeRecorded() {
     RingNode row = node.row();
-    return row != null && row.life().equals(node.ring().row(node.own()).life());
+    return row != null && row.life().equals(node.own().life());
   }
 
   private BootstrapDecision.Choice decide() {

@@ -3,7 +3,6 @@ package io.borough.verticles.ring;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.topology.Arc;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
@@ -70,7 +69,7 @@ final class RingInvariants {
     assert row.replicasDuringMove().stream().allMatch(id -> was.concerns(id) || next.node(id) != null
         && next.tombstones().stream().noneMatch(each -> each.groupId().equals(row.groupId())
             && each.nodeId().equals(id))) || broken(row + " has a new node that is unknown or has a tombstone");
-    return (next.featureLevel() < FeatureLevel.TARGET_TOMBSTONES ? was.replicas() : was.replicasDuringMove()).stream()
+    return was.replicasDuringMove().stream()
         .allMatch(id -> row.concerns(id) || next.hasTombstone(row.shard(), id))
         || broken(row + " follows " + was + " without a tombstone");
   }

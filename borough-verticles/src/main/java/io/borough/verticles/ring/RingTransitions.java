@@ -65,7 +65,7 @@ final class RingTransitions {
     if (ring.isOutdated(wanted)) {
       throw LifeCheck.outdated(known, wanted);
     }
-    RingNode next = ring.row(wanted.withState(stateOf(known, !request.clusterId().isEmpty())));
+    RingNode next = wanted.withState(stateOf(known, !request.clusterId().isEmpty()));
     return next.equals(known) ? ring : ring.withNode(next);
   }
 
@@ -206,7 +206,7 @@ final class RingTransitions {
    * @param target null for a move that adds no node
    */
   private static Ring givenUp(Ring ring, RingShard next, NodeId target) {
-    return target == null || ring.featureLevel() < FeatureLevel.TARGET_TOMBSTONES ? ring.withShard(next)
+    return target == null ? ring.withShard(next)
         : ring.withShard(next, new Tombstone(next.shard(), next.groupId(), target, next.epoch()));
   }
 

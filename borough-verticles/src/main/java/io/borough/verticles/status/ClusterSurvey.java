@@ -43,8 +43,8 @@ import java.util.stream.Stream;
  * Asks all nodes for their figures, and knows which of them cannot be reached.
  *
  * <p>A node is unreachable when the membership lacks it, which is soon so when its process has ended, or when it has
- * left a question unanswered for {@link #SILENT_MS}. An older node gets a question that it knows, only for that. The
- * figures of an unreachable node are fetched through others, which tells a broken link from a node that is down.
+ * left a question unanswered for {@link #SILENT_MS}. The figures of an unreachable node are fetched through others,
+ * which tells a broken link from a node that is down.
  *
  * <p>Thread: the gateway's event loop. Bounds: one gathering, one open question to each node, and
  * {@link #WITNESSES} about each unreachable one in a gathering.

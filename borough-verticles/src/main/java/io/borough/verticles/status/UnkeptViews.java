@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the stored views that no running node keeps, as after a return to an application's previous version. Data nodes
- * report the views that they have declared. Clients and older nodes do not, so a view that one of them may have
+ * report the views that they have declared. Clients do not, so a view that one of them may have
  * declared counts only when it has waited in vain for a takeover. The same search finds the views of clients that lag.
  *
  * <p>Thread: the gateway's event loop. Bound: one search.

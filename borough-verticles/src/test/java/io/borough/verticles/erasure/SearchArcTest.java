@@ -40,10 +40,9 @@ class SearchArcTest {
   }
 
   @Test
-  void aStoreOfLevel11AsksAllShardsAfterAnySplitAndLogsOnlyAtLevel12() {
+  void aStoreOfLevel11AsksAllShardsAfterAnySplit() {
     assertSearch(UNSPLIT, null, 1, true);
     assertSearch(SPLIT, null, 3, true);
-    assertSearch(SPLIT.withFeatureLevel(FeatureLevel.LEVEL_11, List.of()), null, 3, false);
   }
 
   @Test

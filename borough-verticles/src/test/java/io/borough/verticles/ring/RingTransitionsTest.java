@@ -187,13 +187,6 @@ class RingTransitionsTest {
         .containsExactlyInAnyOrder(nodeId("n2"), nodeId("n3"));
   }
 
-  /** An earlier version deletes its replica without asking whether it has become a voter after all. */
-  @Test
-  void theTargetGetsNoTombstoneBesideEarlierVersions() {
-    Ring ring = moving.withFeatureLevel(FeatureLevel.LIVES, moving.nodes());
-    assertThat(RingTransitions.reported(ring, new MoveCompleted(SHARD, 2, nodeIds("n1"), true)).tombstones()).isEmpty();
-  }
-
   @Test
   void aTargetThatBecameAVoterAfterAllEndsTheMoveToAnotherNode() {
     Ring ring = moving.withNode(node("n3"));

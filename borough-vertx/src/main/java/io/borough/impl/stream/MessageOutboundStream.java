@@ -166,7 +166,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
 
   /**
    * Reads ahead, unless that would take the source from another call. Then an empty frame asks the reader to report
-   * when it begins. A reply's reader is not asked, because a client may be of an earlier version at any level.
+   * when it begins. A reply's reader is not asked.
    */
   private void firstCredit() {
     awaitsReader = offered && claim.hasRival();

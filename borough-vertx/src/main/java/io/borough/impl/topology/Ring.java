@@ -268,11 +268,7 @@ public final class Ring implements WireMessage {
         moments, split, true);
   }
 
-  /** Returns a node's row as this table keeps it: without the fields of higher feature levels. */
-  public RingNode row(RingNode node) {
-    return row(featureLevel, node);
-  }
-
+  /** Returns a node's row as a stored table of a level has it: without the fields of higher levels. */
   private static RingNode row(int featureLevel, RingNode node) {
     RingNode kept = featureLevel < FeatureLevel.LIVES ? node.withLife(Life.NONE) : node;
     return featureLevel == FeatureLevel.BASE ? kept.withFeatureLevel(FeatureLevel.BASE) : kept;
@@ -376,8 +372,8 @@ public final class Ring implements WireMessage {
   }
 
   /**
-   * Writes the table. Above the lowest feature level, the level and what each node reads come last. Versions that know
-   * no levels ignore these fields in a message, so that their clients can go on, and refuse a stored table with them.
+   * Writes the table in the form of its feature level, which is the form that {@link #readStored} expects of that
+   * level.
    */
   @Override
   public void writeTo(WireWriter wire) {

@@ -39,8 +39,7 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
     /** Returns the log position of a shard, at an entry that is not older than its replicas. */
     public static LogPosition of(Ring ring, ShardId shard, long index) {
       RingShard row = ring.shard(shard);
-      return new LogPosition(row.groupId(), index,
-          ring.featureLevel() < FeatureLevel.LEVEL_12 ? List.of() : row.replicas());
+      return new LogPosition(row.groupId(), index, row.replicas());
     }
   }
 
@@ -51,7 +50,7 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
 
   /** Returns whether a ring has a chain that can be restored, and that a split must not end. */
   public static boolean crossesSplits(Ring ring) {
-    return ring.featureLevel() >= FeatureLevel.LEVEL_12 && ring.moments().hasBase(ring.backups());
+    return ring.moments().hasBase(ring.backups());
   }
 
   /** Gives the child of the split that a ring has just committed its first log position, within the same epoch. */

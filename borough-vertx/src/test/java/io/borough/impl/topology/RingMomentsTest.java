@@ -39,26 +39,25 @@ class RingMomentsTest {
         List.of(RingMoments.LogPosition.of(ring, ShardId.of(1), index)));
   }
 
-  /** Returns a ring of some level that has committed a split after the cut of a log backup which still runs. */
-  private static Ring splitAfterCut(int level) {
-    Ring ring = cutFirstShard(beginBackup(PLAIN.withFeatureLevel(level, List.of(NODE)), 1), 9);
+  /** Returns a ring that has committed a split after the cut of a log backup which still runs. */
+  private static Ring splitAfterCut() {
+    Ring ring = cutFirstShard(beginBackup(PLAIN.withFeatureLevel(FeatureLevel.NEWEST, List.of(NODE)), 1), 9);
     ring = RingMoments.begin(ring.withBackups(ring.backups().end(Outcome.complete(1, 5))));
     return cutFirstShard(RingMoments.addChild(ring.withSplit(SPLIT.ended("")), 20), 15);
   }
 
   @Test
-  void fromLevelTwelveOnAChildHasAPositionAndTheChainContinues() {
-    Ring ring = splitAfterCut(12);
+  void aChildHasAPositionAndTheChainContinues() {
+    Ring ring = splitAfterCut();
 
     assertThat(ring.moments().positions()).map(RingMoments.LogPosition::index).containsExactly(15L, 20L);
     assertThat(RingMoments.begin(ring).moments().hasChain()).isTrue();
     assertThat(beginBackup(ring, 3).moments().hasChain()).isTrue();
-    assertThat(RingMoments.begin(splitAfterCut(11)).moments().hasChain()).isFalse();
   }
 
   @Test
   void aShardIsAtRiskWhenOnlyOneOfItsReplicasHasTheEntriesAfterItsPosition() {
-    Ring ring = splitAfterCut(12);
+    Ring ring = splitAfterCut();
     List<RingShard> rows = new ArrayList<>(ring.shards());
     rows.set(2, rows.get(2).withReplicas(List.of(NODE.nodeId(), new NodeId("added"))));
 

@@ -107,7 +107,7 @@ public final class PartitionData {
     return new TurnData(partition(), leader, payload, origin, null, null, pending);
   }
 
-  /** Returns the cluster's id if its work has causes, and null below feature level 12. */
+  /** Returns the cluster's id, from which causes follow; null without a ring. */
   public String clusterWithCauses() {
     return partition().calls().clusterWithCauses();
   }

@@ -13,7 +13,7 @@ import io.borough.verticles.shard.term.ShardFeature;
 import java.util.function.BiFunction;
 
 /**
- * Logs the entries of erasures, as a shard's leader. Their sender has checked the feature level.
+ * Logs the entries of erasures, as a shard's leader.
  *
  * <p>Thread: the event loop.
  */

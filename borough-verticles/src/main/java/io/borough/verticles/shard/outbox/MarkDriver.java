@@ -11,7 +11,7 @@ import io.borough.verticles.shard.term.TermDriver;
 import java.util.Collection;
 
 /**
- * Has a {@link MarkSweep} for each term in which this node leads a shard, from feature level 13 on.
+ * Has a {@link MarkSweep} for each term in which this node leads a shard.
  *
  * <p>Thread: the event loop; the metrics may be read from any.
  */

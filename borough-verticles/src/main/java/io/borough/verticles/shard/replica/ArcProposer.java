@@ -35,8 +35,7 @@ public final class ArcProposer {
   public void poll(Replica replica) {
     Ring ring = routes.ring();
     int level = features.level();
-    if (ring == null || level < FeatureLevel.ENTRY_KINDS || replica.isRetiring()
-        || !replica.role().ready() || replica.store().arc() != null) {
+    if (ring == null || replica.isRetiring() || !replica.role().ready() || replica.store().arc() != null) {
       return;
     }
     RingShard row = ring.shard(replica.shard());

@@ -22,7 +22,6 @@ import io.borough.impl.topology.Activity;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Job;
 import io.borough.impl.topology.OwnPartitions;
-import io.borough.impl.topology.ShardId;
 import io.borough.info.ErasureInfo;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -141,19 +140,16 @@ public final class ErasureClient {
   /** Returns a walk from a point to another. Each shard answers with one page, whose only item is its list. */
   private ShardWalk<Void, ErasureList> walk(long first, long last, boolean drops) {
     return new ShardWalk<>(new Position<>(first, null), (from, limit) -> ShardWalk.ask(state, from.point(),
-        (shard, busId) -> request(shard, null, 0, drops, from.point()), RetryPolicy.LONG_READ, timeoutMs,
+        (shard, _) -> new ErasuresRequest(shard, null, 0, drops, from.point()), RetryPolicy.LONG_READ, timeoutMs,
         (ErasureList list) -> new Page<>(List.of(list), null,
             Long.compareUnsigned(list.last(), last) < 0 ? list.last() : ShardWalk.LAST_HASH)));
   }
 
   private Future<List<ErasureInfo>> ask(String partition, long revision, boolean drops) {
     return guarded(() -> state.parts().router().<ErasureList>call(checked(partition),
-        (shard, busId) -> request(shard, partition, revision, drops, 0), RetryPolicy.LONG_READ, null, timeoutMs))
+        (shard, _) -> new ErasuresRequest(shard, partition, revision, drops, 0), RetryPolicy.LONG_READ, null,
+        timeoutMs))
         .map(answer -> infosOf(answer.reply(), partition));
-  }
-
-  private ErasuresRequest request(ShardId shard, String partition, long revision, boolean drops, long from) {
-    return new ErasuresRequest(shard, partition, revision, drops, from);
   }
 
   private static List<ErasureInfo> infosOf(ErasureList list, String partition) {

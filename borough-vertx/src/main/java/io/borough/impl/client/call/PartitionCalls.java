@@ -294,7 +294,7 @@ public final class PartitionCalls {
     return pages(new ScanOptions(), false).openedBy(shard -> new ExportOpen(shard, name, pageEntries, true));
   }
 
-  /** Sends a {@link ClockLagRequest}. Fails with {@code FORMAT_TOO_NEW} if the leader is of an earlier version. */
+  /** Sends a {@link ClockLagRequest}. */
   public Future<Long> safeClockLagMs() {
     return this.<ClockLagReply>call((shard, busId) -> new ClockLagRequest(shard), RetryPolicy.READ)
         .map(ClockLagReply::lagMs);

@@ -242,7 +242,7 @@ public final class RoutingTable {
         ring.shards().stream().map(shard -> info(ring, shard, membership)).toList(), ring.backups().resting());
   }
 
-  /** At the lowest feature level only a node's announcement says which levels it reads. */
+  /** A live node's announcement says which levels it reads, before its row does. */
   private static NodeInfo info(RingNode node, Membership membership) {
     NodeAnnouncement live = membership.byNodeId(node.nodeId());
     return new NodeInfo(node.nodeId().text(), node.host(), node.port(), node.busPort(), node.raftPort(),

@@ -290,7 +290,7 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
    *
    * @param mayBeBehind whether {@code nowMs} may lack an outage. Then the last missed time is not known yet, so the
    *     next run counts as a first one too
-   * @param clusterId null below feature level 12
+   * @param clusterId null without a ring
    */
   public Mutation succeeded(Buffer id, long atMs, long nowMs, boolean mayBeBehind, String clusterId) {
     if (cron == null && everyMs == 0) {
