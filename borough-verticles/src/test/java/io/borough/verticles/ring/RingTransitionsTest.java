@@ -194,7 +194,7 @@ class RingTransitionsTest {
     Ring taken = RingTransitions.reported(ring, new MoveCompleted(SHARD, 2, nodeIds("n1", "n3"), false));
     assertThat(taken.shard(SHARD).replicas()).containsExactly(nodeId("n1"), nodeId("n3"));
     assertThat(taken.shard(SHARD).move()).isNull();
-    assertThat(taken.tombstones()).isEmpty();
+    assertThat(taken.tombstones()).extracting(Tombstone::nodeId).containsExactly(nodeId("n2"));
   }
 
   @Test
