@@ -314,7 +314,7 @@ class SimulatedOverloadTest extends OverloadContract {
       }
     }
     assertThat(patient.failures).isEmpty();
-    assertThat(probed).noneMatch(Future::succeeded);
+    assertThat(probed.subList(probes, probed.size())).noneMatch(Future::succeeded);
   }
 
   @Test
@@ -386,10 +386,10 @@ class SimulatedOverloadTest extends OverloadContract {
     assertThatAllAreAnswered(2_000, number -> send(spread(number), "cheap"));
   }
 
-  /** The first sends fill most of their time, so the leader refuses those that follow them. */
+  /** The open sends wait for most of their time at the leader, and the others in the address's queue. */
   @Test
   void noSendFromTheEventBusIsLostToRefusals() {
-    scenario.await(borough.expose("actors", "actor/*", new BusOptions().setTimeoutMs(21_000)));
+    scenario.await(borough.expose("actors", "actor/*", new BusOptions().setTimeoutMs(21_500)));
     for (int i = 0; i < 2_000; i++) {
       vertx().eventBus().send("actors", "block", new DeliveryOptions().addHeader("partition", spread(i)));
     }

@@ -265,9 +265,13 @@ class SimulatedExchangesTest {
   void anExchangeFollowsEachMoveOfItsLeaderSoon() {
     startWriters();
     for (int move = 0; move < 4; move++) {
-      SimulatedNode next = follower();
-      cluster.elect(SHARD, next);
-      run(700);
+      SimulatedNode former = cluster.leaderOf(SHARD);
+      cluster.elect(SHARD, follower());
+      run(20);
+      if (cluster.leaderOf(SHARD) == null) { // a candidate whose log is behind loses, which is no move
+        cluster.elect(SHARD, former);
+      }
+      run(680);
     }
     assertThat(requests).hasSizeGreaterThan(writers.size());
     assertThat(verifyWriters("a move")).isLessThan(500);
