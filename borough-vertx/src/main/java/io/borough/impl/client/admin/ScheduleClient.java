@@ -96,10 +96,10 @@ public final class ScheduleClient {
   }
 
   private Future<Page<TimerPlace, CronTimer>> page(Position<TimerPlace> from, String prefix, int limit) {
-    return ShardWalk.ask(state, from.point(), (shard, _) ->
-            new SchedulesRequest(shard, from.point(), from.after(), prefix, limit),
-        RetryPolicy.LONG_READ, timeoutMs, (SchedulesPage page) ->
-        new Page<>(page.timers(), page.last() == null ? null : behind(page.last()), page.end()));
+    return ShardWalk.ask(state, from.point(),
+        (shard, _) -> new SchedulesRequest(shard, from.point(), from.after(), prefix, limit),
+        RetryPolicy.LONG_READ, timeoutMs, (SchedulesPage page) -> new Page<>(page.timers(),
+            page.last() == null ? null : behind(page.last()), page.end()));
   }
 
   private Future<ScheduleInfo> infoOf(CronTimer timer) {

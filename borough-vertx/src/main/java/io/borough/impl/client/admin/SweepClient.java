@@ -91,7 +91,7 @@ public final class SweepClient {
       ClientState.Parts parts = state.parts();
       List<String> all = Stream.concat(patterns.stream(), parts.membership().patterns().stream()).distinct().toList();
       ShardWalk<Buffer, PendingCount> walk = new ShardWalk<>(Position.first(), (from, limit) -> wanted.getAsBoolean()
-          ? page(parts, from, pattern, all, timeoutMs)
+          ? page(from, pattern, all, timeoutMs)
           : state.failed(ErrorCode.STOPPED.failure("nobody waits for the count")));
       return walk.paced(state::pause).sum(PendingSum.NONE, PendingSum::plus, CallerContext.promise(parts.vertx()))
           .map(PendingSum::toWork);
@@ -101,12 +101,12 @@ public final class SweepClient {
   }
 
   /** Reads a page. That can take long, because the store may pass over millions of removed messages. */
-  private Future<Page<Buffer, PendingCount>> page(ClientState.Parts parts, Position<Buffer> from, String pattern,
-      List<String> patterns, long timeoutMs) {
-    return ShardWalk.ask(state, from.point(), (shard, _) ->
-            new PendingRequest(shard, from.point(), from.after(), pattern, patterns),
-        RetryPolicy.LONG_READ, timeoutMs, (PendingPage page) ->
-        new Page<>(page.counts(), page.next() == null ? null : new Position<>(from.point(), page.next()), page.end()));
+  private Future<Page<Buffer, PendingCount>> page(Position<Buffer> from, String pattern, List<String> patterns,
+      long timeoutMs) {
+    return ShardWalk.ask(state, from.point(),
+        (shard, _) -> new PendingRequest(shard, from.point(), from.after(), pattern, patterns),
+        RetryPolicy.LONG_READ, timeoutMs, (PendingPage page) -> new Page<>(page.counts(),
+            page.next() == null ? null : new Position<>(from.point(), page.next()), page.end()));
   }
 
   /** Runs a whole sweep: see {@link io.borough.Admin#migrate(String, SweepOptions, Predicate)}. */
