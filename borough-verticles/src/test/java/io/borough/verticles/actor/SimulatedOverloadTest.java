@@ -389,7 +389,7 @@ class SimulatedOverloadTest extends OverloadContract {
   /** The open sends wait for most of their time at the leader, and the others in the address's queue. */
   @Test
   void noSendFromTheEventBusIsLostToRefusals() {
-    scenario.await(borough.expose("actors", "actor/*", new BusOptions().setTimeoutMs(21_500)));
+    scenario.await(borough.expose("actors", "actor/*", new BusOptions().setTimeoutMs(21_000)));
     for (int i = 0; i < 2_000; i++) {
       vertx().eventBus().send("actors", "block", new DeliveryOptions().addHeader("partition", spread(i)));
     }

@@ -237,7 +237,7 @@ final class SendQueue {
       refusals += refused ? 1 : 0;
       boolean again = closed == null && (run == null ? refused && item.deadline().remainingMs() > BACKOFF.maxMs()
           : done.failed() && isRepeatedInRun(attempt, done.cause()));
-      adapt(attempt, again);
+      adapt(attempt, done.succeeded(), again);
       if (done.succeeded()) {
         attempt.place().succeeded();
       }
@@ -266,14 +266,16 @@ final class SendQueue {
     }
 
     /** Adapts the partition's window and the common one to the end of an attempt. */
-    private void adapt(Attempt attempt, boolean again) {
+    private void adapt(Attempt attempt, boolean succeeded, boolean again) {
       long tookMs = msSince(attempt.begunNanos());
-      boolean early = tookMs < attempt.item().request().options().getTimeoutMs() / 3;
+      long timeoutMs = attempt.item().request().options().getTimeoutMs();
+      boolean early = tookMs < timeoutMs / 3;
+      boolean barely = tookMs > timeoutMs / 4 * 3; // the next one may be refused too late to be repeated
       claim.setPrompt(early && !again);
       if (!again) {
         overloadCount = 0;
         window = hasTurns && tookMs >= SLOW_MS ? Math.max(1, window / 2) : Math.min(maxWindow, window + 1);
-        places.resize(early ? 1 : refusals > attempt.refusalsBefore() ? -1 : 0);
+        places.resize(early ? 1 : succeeded && barely || refusals > attempt.refusalsBefore() ? -1 : 0);
       }
     }
 

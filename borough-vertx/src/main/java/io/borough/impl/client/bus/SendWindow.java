@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /**
  * Decides which partition of an address sends next. Each open send has a place, and the partitions take the common
- * places in turns. Their number shrinks while leaders refuse sends and the others take a third of their time. Slow
- * sends alone are no overload.
+ * places in turns. Their number shrinks while leaders refuse sends and the others take a third of their time, and
+ * while sends succeed only in the last quarter of their time. Other slow sends are no overload.
  *
  * <p>Stuck partitions can hold all common places until their deadlines, so there are two small reserves beyond them.
  * One is for <i>prompt</i> partitions, whose last send has ended in time. The other gives a <i>trial</i> of one send to
