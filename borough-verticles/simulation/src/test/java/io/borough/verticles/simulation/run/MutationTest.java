@@ -114,7 +114,7 @@ class MutationTest {
 
   @Test
   void withIdsThatFollowItsArgumentsANamedRunGivesATaskASecondId() throws Exception {
-    replace(WORKFLOWS.resolve("StepWork.java"), "\"step \" + cause", "\"step \" + cause + step.digest");
+    replace(WORKFLOWS.resolve("impl/engine/StepWork.java"), "\"step \" + cause", "\"step \" + cause + step.digest");
     assertThat(failure("Families", 1)).contains("has a second id");
   }
 
