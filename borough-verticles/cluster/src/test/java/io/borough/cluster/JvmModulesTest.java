@@ -137,6 +137,6 @@ class JvmModulesTest {
   @Test
   void aModuleThatOnlyHazelcastNeedsIsNamedToo() throws Exception {
     assertThat(run(List.of("--limit-modules=java.logging,jdk.management"), "BUS"))
-        .contains("UNSUPPORTED", "--add-modules=jdk.unsupported");
+        .contains("UNSUPPORTED", "--add-modules=java.sql");
   }
 }

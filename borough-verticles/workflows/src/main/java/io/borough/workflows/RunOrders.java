@@ -7,9 +7,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.workflows.impl.RunRow;
-import io.borough.workflows.impl.engine.Refusals;
 import io.borough.workflows.impl.engine.Run;
 import io.borough.workflows.impl.engine.RunAction;
+import io.borough.workflows.impl.engine.RunRefusals;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -180,7 +180,7 @@ final class RunOrders {
     } else if (!(failure instanceof BoroughException known) || unansweredInARow >= AT_ONCE) {
       return Future.failedFuture(failure);
     } else if (++refused <= MAX_CAUSES) {
-      causes.put(name, known instanceof HandlerException refusal ? Refusals.failureOf(null, refusal)
+      causes.put(name, known instanceof HandlerException refusal ? RunRefusals.failureOf(null, refusal)
           : new WorkflowFailure(null, known.httpStatus(), known.code().name(), known.getMessage(), null));
     }
     return Future.succeededFuture();

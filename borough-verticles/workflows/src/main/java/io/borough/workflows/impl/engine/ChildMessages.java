@@ -119,7 +119,7 @@ public final class ChildMessages {
     if (failure == null) {
       parent.succeeded(step, outcome.result(), now);
     } else {
-      parent.refused(step, Refusals.of(failure), null, now);
+      parent.refused(step, RunRefusals.of(failure), null, now);
     }
   }
 

@@ -302,12 +302,12 @@ public final class Replay<I, R> {
   /** Takes the refusal that has left the method, or null when the method has returned. */
   private void end(HandlerException refusal) {
     if (refusal != null) {
-      failure = Refusals.failureOf(refusal == lastRefusal ? lastRefused.name : null, refusal);
+      failure = RunRefusals.failureOf(refusal == lastRefusal ? lastRefused.name : null, refusal);
       return;
     }
     for (Call<?, ?> each : uncommitted) {
       if (!each.awaited && !each.hasLost && each.row.hasFailed()) {
-        failure = Refusals.failureOf(each.row.name, Refusals.of(each.row.failure));
+        failure = RunRefusals.failureOf(each.row.name, RunRefusals.of(each.row.failure));
         return;
       }
     }
@@ -607,7 +607,7 @@ public final class Replay<I, R> {
     reach(row);
     if (row.hasFailed()) {
       lastRefused = row;
-      lastRefusal = Refusals.of(row.failure);
+      lastRefusal = RunRefusals.of(row.failure);
       throw lastRefusal;
     }
     assert row.state == State.SUCCEEDED || broken("the await of a step returns that is " + row.state);

@@ -256,9 +256,9 @@ public final class Run<I, R> implements ReplayedRun {
         && List.of(TaskResult.TOO_MANY_FAILURES, TaskResult.UNUSABLE_RESULT).contains(refusal.reason());
     step.taskId = uncertain ? taskId : step.taskId;
     if (uncertain) {
-      mayHaveHadEffect(step, Refusals.failureOf(null, refusal), now);
+      mayHaveHadEffect(step, RunRefusals.failureOf(null, refusal), now);
     } else {
-      end(step, State.REFUSED, now, null, Refusals.failureOf(null, refusal));
+      end(step, State.REFUSED, now, null, RunRefusals.failureOf(null, refusal));
     }
   }
 
@@ -282,7 +282,7 @@ public final class Run<I, R> implements ReplayedRun {
 
   private void giveUp(StepRow step, String when, Instant now) {
     end(step, State.GAVE_UP, now, null,
-        Refusals.failureOf(null, new HandlerException(504, Step.GAVE_UP, step + " has given up " + when)));
+        RunRefusals.failureOf(null, new HandlerException(504, Step.GAVE_UP, step + " has given up " + when)));
   }
 
   /** Keeps the first parts of a child's outcome. */
@@ -509,7 +509,7 @@ public final class Run<I, R> implements ReplayedRun {
         succeeded(step, step.hasEffect() ? outcome.result() : null, now);
       }
     } catch (HandlerException refusal) {
-      row.refusedSettlement = Refusals.failureOf(name, refusal);
+      row.refusedSettlement = RunRefusals.failureOf(name, refusal);
     }
   }
 

@@ -63,7 +63,7 @@ public enum RunAction {
       run.row.refusedSettlement = null;
       return true;
     } catch (HandlerException refusal) {
-      run.row.refusedSettlement = Refusals.failureOf(null, refusal);
+      run.row.refusedSettlement = RunRefusals.failureOf(null, refusal);
       return false;
     }
   }
@@ -140,7 +140,7 @@ public enum RunAction {
     if (!run.row.state.hasEnded()) {
       WorkflowFailure cause = run.row.blockedBy != null ? run.row.blockedBy : run.row.failure;
       String after = cause == null ? "" : " after " + cause.reason() + ": " + cause.message();
-      run.terminate(Refusals.failureOf(null,
+      run.terminate(RunRefusals.failureOf(null,
           new HandlerException(409, TERMINATED, "an operator has terminated the run" + after)), at.now());
     } else if (!isTermination(run.row.failure)) {
       throw run.ended();

@@ -41,7 +41,7 @@ public record SettledOutcome(Buffer result, HandlerException refusal) {
 
   public Buffer toBuffer(StepRow step) {
     return new RecordJson(result).with("step", step.name).with("revision", step.revision)
-        .with("failure", refusal == null ? null : Refusals.failureOf(null, refusal)).toBuffer();
+        .with("failure", refusal == null ? null : RunRefusals.failureOf(null, refusal)).toBuffer();
   }
 
   /** Returns the text of a timer's payload, which may have been set as JSON, as text or as bytes. */
@@ -60,7 +60,7 @@ public record SettledOutcome(Buffer result, HandlerException refusal) {
       }
       return new Order(json.required("step"),
           Objects.requireNonNull(json.fields().getLong("revision"), "the field revision is missing"),
-          new SettledOutcome(json.result(), failure == null ? null : Refusals.of(failure)));
+          new SettledOutcome(json.result(), failure == null ? null : RunRefusals.of(failure)));
     } catch (RuntimeException e) { // also for a field of another type
       throw invalid("the settlement cannot be read: " + e.getMessage());
     }

@@ -4,8 +4,8 @@ import io.borough.error.HandlerException;
 import io.borough.workflows.WorkflowFailure;
 
 /** Converts between a refusal and the failure that a run stores for it. Thread: any. */
-public final class Refusals {
-  private Refusals() {}
+public final class RunRefusals {
+  private RunRefusals() {}
 
   /** Takes the name of the step that the refusal concerns, or null. */
   public static WorkflowFailure failureOf(String step, HandlerException refusal) {
