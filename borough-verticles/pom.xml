@@ -39,6 +39,13 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-auth-jwt</artifactId>
+      <exclusions>
+        <!-- Its older vertx-core names Jackson 3, and Maven then drops the dependencies of an application's own. -->
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-core</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Not used here: applications of earlier releases compile against it through this artifact. -->
     <dependency>
