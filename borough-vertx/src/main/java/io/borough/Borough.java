@@ -331,7 +331,7 @@ public interface Borough {
    * nothing else; on a Vert.x of the application, whatever shares its event loop.
    *
    * <p>Callers get {@code OVERLOADED} for requests that would wait too long for their deadline. If {@code
-   * maxRequestsInFlight} is set, they get it also when every instance has that many requests open. A request is open
+   * maxRequestsInFlight} is not 0, they get it also when every instance has that many requests open. A request is open
    * until the handler has answered, or until one second after its deadline.
    *
    * @param handler makes an instance, as many times as {@code options} have instances

@@ -8,8 +8,8 @@ import io.vertx.core.Vertx;
 import java.util.Objects;
 
 /**
- * A node as a verticle, to be preferred when your code builds the options. If they come from a configuration, as with
- * Vert.x's launcher, use {@link ConfiguredBoroughVerticle}, which starts no node when that configuration is missing.
+ * A node as a verticle. It takes its options from its constructor, or from its configuration, as a {@link
+ * ConfiguredBoroughVerticle} does.
  *
  * <p>Deploying the verticle starts the {@linkplain Borough#shared(Vertx) shared node} of its Vert.x, and undeploying it
  * stops that node gracefully.
@@ -32,36 +32,31 @@ public class BoroughVerticle extends VerticleBase {
   private final DeployedNode node;
 
   /**
-   * Prefer this constructor to {@link ConfiguredBoroughVerticle} only if an empty configuration should start a node
-   * with the default options. The verticle finds its options in {@link #config()}, which may be what vertx-config has
-   * retrieved.
+   * Creates a verticle that finds its options in {@link #config()}, which may be what vertx-config has retrieved.
    *
    * <p>The options are the fields of the object {@code borough}, then keys such as {@code borough.raft.fsync}, then
    * keys such as {@code BOROUGH_RAFT_FSYNC}; the last one counts. All other keys are the application's. A configuration
-   * that has none of the three is itself read as the options. Numbers and flags may be text, a text may be a whole
-   * number, and a list may be text with commas. A variable or a system property that names no option is logged,
-   * and so is a key outside the object {@code borough} that is named as an option.
+   * that has nothing but options needs no object {@code borough}. Numbers and flags may be text, a text may be a whole
+   * number, and a list may be text with commas.
    *
    * <p>The deployment fails with {@code INVALID_OPTION} when an option is unknown, of another type or out of range, or
-   * stands beside the other forms without the object {@code borough}; the message begins with its name. So it does for
-   * a configuration that has other keys and no option, because a key may be misspelled. An empty one gives the default
-   * options; {@link ConfiguredBoroughVerticle} refuses it.
+   * stands outside the object {@code borough}; the message begins with its name. So it does for an unknown variable or
+   * system property, for an empty variable of {@code security}, and for a key that stands twice in the launcher's
+   * {@code --conf}. It also fails when the configuration is empty or has only variables, because Vert.x skips a file
+   * that it cannot read.
    */
   public BoroughVerticle() {
-    this(null, false);
+    node = DeployedNode.expect(null);
   }
 
   /**
-   * Creates a verticle with options.
+   * Creates a verticle with options. Its deployment fails with {@code INVALID_OPTION} if its configuration gives an
+   * option another value, in any form or place.
    *
    * @param options the node's settings; copied
    */
   public BoroughVerticle(BoroughOptions options) {
-    this(new BoroughOptions(Objects.requireNonNull(options, "options")), false);
-  }
-
-  BoroughVerticle(BoroughOptions options, boolean needsSection) {
-    node = DeployedNode.expect(options, needsSection);
+    node = DeployedNode.expect(new BoroughOptions(Objects.requireNonNull(options, "options")));
   }
 
   /**

@@ -32,7 +32,7 @@ public abstract class RequestVerticle extends VerticleBase {
 
   /**
    * Creates a handler whose pattern is the {@code boroughPattern} of its configuration, or comes from {@link
-   * Borough#deploy}. If Vert.x deploys it without one, it serves nothing and logs a warning.
+   * Borough#deploy}. If Vert.x deploys it without one, that fails with {@code INVALID_ARGUMENT}.
    */
   @SuppressWarnings("this-escape") // the attachment only keeps the reference
   protected RequestVerticle() {

@@ -200,12 +200,35 @@ class BoroughVerticleTest {
   }
 
   @Test
-  void aConfiguredVerticleNeedsTheObjectOfTheNode(Vertx vertx) {
+  void noVerticleStartsANodeWithoutAConfiguration(Vertx vertx) {
     for (JsonObject config : Arrays.asList(null, JsonObject.of(), JsonObject.of("handlers", JsonArray.of()))) {
-      assertThat(failureCode(vertx.deployVerticle(new ConfiguredBoroughVerticle(),
-          new DeploymentOptions().setConfig(config)))).isEqualTo(ErrorCode.INVALID_OPTION);
+      for (BoroughVerticle verticle : List.of(new BoroughVerticle(), new ConfiguredBoroughVerticle())) {
+        assertThat(failureCode(vertx.deployVerticle(verticle, new DeploymentOptions().setConfig(config))))
+            .isEqualTo(ErrorCode.INVALID_OPTION);
+      }
     }
     assertThatThrownBy(() -> Borough.shared(vertx)).hasMessageContaining("no shared node");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      {"borough": {"security": {"httpToken": "s3cret"}}} | security.httpToken
+      {"BOROUGH_HTTP_TOKEN": "s3cret"}                   | security.httpToken
+      {"security": {"httpToken": "s3cret"}}              | security.httpToken
+      {"BOROUGH_HTTP_TOKN": "s3cret"}                    | BOROUGH_HTTP_TOKN
+      """)
+  void optionsFromTheConstructorHideNoneOfTheConfiguration(String json, String name, Vertx vertx) {
+    assertThat(failure(vertx.deployVerticle(new BoroughVerticle(options(folder.resolve("hidden"))),
+        new DeploymentOptions().setConfig(new JsonObject(json))))).hasMessageStartingWith(name)
+        .hasMessageNotContaining("s3cret");
+  }
+
+  @Test
+  void optionsFromTheConstructorMayBeThoseOfTheConfiguration(Vertx vertx) {
+    BoroughOptions options = options(folder.resolve("same"));
+    for (JsonObject config : List.of(options.toJson(), JsonObject.of("borough", options.toJson(), "port", 8080))) {
+      await(vertx.deployVerticle(new BoroughVerticle(options), new DeploymentOptions().setConfig(config)));
+    }
   }
 
   @Test

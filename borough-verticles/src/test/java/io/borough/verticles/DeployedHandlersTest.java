@@ -20,7 +20,6 @@ import io.borough.options.RequestOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.CapturedLog;
 import io.borough.verticles.raft.LogWorkers;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
@@ -300,12 +299,9 @@ class DeployedHandlersTest {
   }
 
   @Test
-  void aHandlerWithoutAPatternIsDeployedWithAWarningUnlessTheNodeDeploysIt(Vertx vertx) {
-    try (CapturedLog log = new CapturedLog()) {
-      await(borough.deploy("quiet/*", Named::new, new DeploymentOptions()));
-      assertThat(log.text()).doesNotContain("serves nothing");
-      await(vertx.deployVerticle(new Named()));
-      log.awaitLine(Named.class.getName(), "serves nothing");
-    }
+  void aHandlerWithoutAPatternIsRefusedUnlessTheNodeDeploysIt(Vertx vertx) {
+    await(borough.deploy("quiet/*", Named::new, new DeploymentOptions()));
+
+    assertThat(failureCode(vertx.deployVerticle(new Named()))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 }

@@ -1,6 +1,7 @@
 package io.borough.options;
 
 import io.borough.impl.options.Checks;
+import io.borough.impl.options.DeletedOptions;
 import io.vertx.core.json.JsonObject;
 
 /**
@@ -35,7 +36,7 @@ public abstract class AbstractOptions<T> {
     schema.options().forEach(option -> read(option, json));
     for (String name : json.fieldNames()) {
       Checks.that(schema.options().stream().anyMatch(option -> option.name().equals(name) || isWithin(option, name)),
-          name + ": there is no such option");
+          DeletedOptions.refusalOf(name));
     }
   }
 

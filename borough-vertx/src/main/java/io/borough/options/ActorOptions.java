@@ -17,8 +17,8 @@ public final class ActorOptions extends DeploymentOptions {
   /** 100,000 actors. */
   public static final int DEFAULT_MAX_ACTIVE = 100_000;
 
-  /** 1,000 requests. More may wait, unless the option is set. */
-  public static final int DEFAULT_MAX_QUEUED = 1_000;
+  /** 0: no fixed bound, so that a burst waits as long as time and memory allow. */
+  public static final int DEFAULT_MAX_QUEUED = 0;
 
   /** Half a minute. */
   public static final long DEFAULT_TURN_TIMEOUT_MS = 30_000;
@@ -42,7 +42,6 @@ public final class ActorOptions extends DeploymentOptions {
   private long idleMs = DEFAULT_IDLE_MS;
   private int maxActive = DEFAULT_MAX_ACTIVE;
   private int maxQueued = DEFAULT_MAX_QUEUED;
-  private boolean hasMaxQueued;
   private long turnTimeoutMs = DEFAULT_TURN_TIMEOUT_MS;
   private long readWaitMs = DEFAULT_READ_WAIT_MS;
   private int maxOutbox = DEFAULT_MAX_OUTBOX;
@@ -66,7 +65,6 @@ public final class ActorOptions extends DeploymentOptions {
       idleMs = actors.idleMs;
       maxActive = actors.maxActive;
       maxQueued = actors.maxQueued;
-      hasMaxQueued = actors.hasMaxQueued;
       turnTimeoutMs = actors.turnTimeoutMs;
       readWaitMs = actors.readWaitMs;
       maxOutbox = actors.maxOutbox;
@@ -111,26 +109,20 @@ public final class ActorOptions extends DeploymentOptions {
     return this;
   }
 
-  /** {@return how many requests to one partition may wait} */
+  /** {@return how many requests to one partition may wait; 0 for no fixed bound} */
   public int getMaxQueued() {
     return maxQueued;
   }
 
-  /** {@return whether {@link #setMaxQueued} was called} */
-  public boolean hasMaxQueued() {
-    return hasMaxQueued;
-  }
-
   /**
-   * Sets how many requests to one partition may wait; further ones fail with {@code OVERLOADED}. Unless it is set, more
-   * may wait as long as they can be answered in time, within a share of the heap.
+   * Sets how many requests to one partition may wait; further ones fail with {@code OVERLOADED}. With 0, at least
+   * 1,000 may wait as long as they can be answered in time, within a share of the heap.
    *
-   * @param count 1 or more; the node's {@code maxRequestsInFlight} bounds all partitions of an instance together
+   * @param count 0 or more; the node's {@code maxRequestsInFlight} bounds all partitions of an instance together
    * @return this
    */
   public ActorOptions setMaxQueued(int count) {
-    maxQueued = (int) within("maxQueued", count, Integer.MAX_VALUE);
-    hasMaxQueued = true;
+    maxQueued = count == 0 ? 0 : (int) within("maxQueued", count, Integer.MAX_VALUE);
     return this;
   }
 

@@ -81,8 +81,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> {
   /** 5,000 ms: two elections fit in it, so that an operation outlasts the failure of a leader. */
   public static final long DEFAULT_REQUEST_TIMEOUT_MS = RequestOptions.DEFAULT_TIMEOUT_MS;
 
-  /** 1,024: at 5 ms a request that is 200,000 requests a second. Further requests wait, unless the option is set. */
-  public static final int DEFAULT_MAX_REQUESTS_IN_FLIGHT = 1_024;
+  /** 0: no fixed bound, so that a burst waits as long as time and memory allow. */
+  public static final int DEFAULT_MAX_REQUESTS_IN_FLIGHT = 0;
 
   /**
    * 60,000 ms: opening a few gigabytes and replaying their log takes some seconds; a minute means that something is
@@ -134,7 +134,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> {
   private static final Option<Long> REQUEST_TIMEOUT_MS =
       SCHEMA.int64("requestTimeoutMs", DEFAULT_REQUEST_TIMEOUT_MS, 1, RequestOptions.MAX_TIMEOUT_MS);
   private static final Option<Integer> MAX_REQUESTS_IN_FLIGHT =
-      SCHEMA.int32("maxRequestsInFlight", DEFAULT_MAX_REQUESTS_IN_FLIGHT, 1, 1_000_000);
+      SCHEMA.int32("maxRequestsInFlight", DEFAULT_MAX_REQUESTS_IN_FLIGHT, 0, 1_000_000);
   private static final Option<Long> START_TIMEOUT_MS =
       SCHEMA.int64("startTimeoutMs", DEFAULT_START_TIMEOUT_MS, 100, 3_600_000);
   private static final Option<Long> STOP_TIMEOUT_MS =
@@ -163,8 +163,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> {
   private static final Option<PlacementOptions> PLACEMENT =
       SCHEMA.nested("placement", PlacementOptions::new, PlacementOptions::new);
 
-  private boolean hasMaxRequestsInFlight;
-
   /** Makes the default options. */
   public BoroughOptions() {
     super(SCHEMA);
@@ -177,7 +175,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> {
    */
   public BoroughOptions(BoroughOptions other) {
     super(other);
-    hasMaxRequestsInFlight = other.hasMaxRequestsInFlight;
   }
 
   /**
@@ -192,7 +189,6 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> {
    */
   public BoroughOptions(JsonObject json) {
     super(SCHEMA, json);
-    hasMaxRequestsInFlight = json.getValue(MAX_REQUESTS_IN_FLIGHT.name()) != null;
   }
 
   /**
@@ -229,6 +225,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> {
     boolean trust = !security.getTrustPath().isEmpty();
     Checks.that(cert == key && key == trust,
         "security.certPath, security.keyPath and security.trustPath: set all three or none");
+    Checks.that(security.getJwtKeys().isEmpty() == security.getJwtIssuer().isEmpty(),
+        "security.jwtKeys and security.jwtIssuer: set both or none. The issuer is the claim iss of your tokens");
     return this;
   }
 
@@ -592,17 +590,9 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> {
     return set(REQUEST_TIMEOUT_MS, requestTimeoutMs);
   }
 
-  /** {@return the largest number of requests that one handler instance has open at once; 1 to 1,000,000} */
+  /** {@return the largest number of requests that one handler instance has open at once; 0 for no fixed bound} */
   public int getMaxRequestsInFlight() {
     return get(MAX_REQUESTS_IN_FLIGHT);
-  }
-
-  /**
-   * {@return whether {@code maxRequestsInFlight} was given, by its setter or in JSON} {@link #toJson()} writes every
-   * option, so options that are made from its result have it.
-   */
-  public boolean hasMaxRequestsInFlight() {
-    return hasMaxRequestsInFlight;
   }
 
   /**
@@ -611,16 +601,15 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> {
    * <p>Past this bound callers get {@code OVERLOADED}. While fewer than 64 partitions have all open requests of a
    * request handler, other partitions get a sixty-fourth more.
    *
-   * <p>Unless it is set, further requests wait as long as they can be answered in time, within a share of the heap.
+   * <p>With 0 an instance has 1,024 open, and further requests wait as long as they can be answered in time, within a
+   * share of the heap.
    *
-   * @param maxRequestsInFlight 1 to 1,000,000; 1,024 by default
+   * @param maxRequestsInFlight 0 to 1,000,000; 0 by default
    * @return this
    * @throws IllegalArgumentException when out of that range
    */
   public BoroughOptions setMaxRequestsInFlight(int maxRequestsInFlight) {
-    set(MAX_REQUESTS_IN_FLIGHT, maxRequestsInFlight);
-    hasMaxRequestsInFlight = true;
-    return this;
+    return set(MAX_REQUESTS_IN_FLIGHT, maxRequestsInFlight);
   }
 
   /** {@return how long {@code start()} and {@code join()} may take; milliseconds, 100 to 3,600,000} */

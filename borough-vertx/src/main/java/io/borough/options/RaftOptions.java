@@ -6,8 +6,7 @@ import io.vertx.core.json.JsonObject;
 /**
  * The options of a shard's log and its replication.
  *
- * <p>Every node of a cluster should have the same; {@code maxEntryBytes} must never be made smaller, because a log that
- * has a larger entry could no longer be read.
+ * <p>Every node of a cluster should have the same.
  */
 public final class RaftOptions extends AbstractOptions<RaftOptions> {
   /** 1,000 ms: two heartbeats, so that a busy core or one lost packet starts no election. */
@@ -162,7 +161,8 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
    * <p>Must exceed {@code maxBatchBytes} by 64 KiB or more. The entry may take eight times as much in the store, where
    * every key begins with its partition's name.
    *
-   * @param maxEntryBytes bytes, 64 KiB to 20 MiB; 5 MiB by default; never less than it was
+   * @param maxEntryBytes bytes, 64 KiB to 20 MiB; 5 MiB by default. A node still reads entries up to the largest
+   *     value that its data directory has had
    * @return this
    * @throws IllegalArgumentException when out of that range
    */

@@ -25,7 +25,7 @@ public final class SecurityOptions extends AbstractOptions<SecurityOptions> {
   /** "borough": a token that a provider has made for another service opens nothing here. */
   public static final String DEFAULT_JWT_AUDIENCE = "borough";
 
-  /** Any: who can sign with the keys is the provider. */
+  /** None, as there are no keys. */
   public static final String DEFAULT_JWT_ISSUER = "";
 
   /** True: who has certificates wants no tokens and values to pass in plain text. */
@@ -40,8 +40,8 @@ public final class SecurityOptions extends AbstractOptions<SecurityOptions> {
   /** None: a first try needs no certificates. */
   public static final String DEFAULT_TRUST_PATH = "";
 
-  /** Every name: clusters with certificates from before there were names of nodes go on working. */
-  public static final List<String> DEFAULT_NODE_NAMES = List.of("*");
+  /** None: an authority may also sign certificates for others than nodes. */
+  public static final List<String> DEFAULT_NODE_NAMES = List.of();
 
   /** Without certificates a node is reached from its own machine only. */
   public static final boolean DEFAULT_INSECURE = false;
@@ -111,7 +111,8 @@ public final class SecurityOptions extends AbstractOptions<SecurityOptions> {
 
   /**
    * Sets the file of the tokens that the gateway accepts, each with its roles and partitions. {@code borough token new}
-   * writes its lines. A change of the file counts after two seconds, without a restart.
+   * writes its lines. A change of the file counts after two seconds, without a restart. A certificate whose line limits
+   * it can use only the gateway.
    *
    * @param tokensPath a path; empty for none
    * @return this
@@ -155,15 +156,15 @@ public final class SecurityOptions extends AbstractOptions<SecurityOptions> {
     return set(JWT_AUDIENCE, jwtAudience);
   }
 
-  /** {@return what the claim {@code iss} of JSON web tokens must be; empty for anything; never null} */
+  /** {@return what the claim {@code iss} of JSON web tokens must be; empty without keys; never null} */
   public String getJwtIssuer() {
     return get(JWT_ISSUER);
   }
 
   /**
-   * Sets what the claim {@code iss} of JSON web tokens must be.
+   * Sets what the claim {@code iss} of JSON web tokens must be. A provider may sign for many issuers with one key.
    *
-   * @param jwtIssuer a text; empty for anything
+   * @param jwtIssuer a text; set it together with {@code jwtKeys}
    * @return this
    * @throws IllegalArgumentException when it has not 0 to 4,096 characters
    */
@@ -254,7 +255,7 @@ public final class SecurityOptions extends AbstractOptions<SecurityOptions> {
    * or {@code borough://CLUSTER/client/NAME}, with the {@code clusterName}. Such a certificate needs no entry here.
    *
    * @param nodeNames up to 1,024 patterns of DNS names and common names, in which {@code *} stands for any characters;
-   *     {@code *} alone by default, so that every such certificate is a node's; an empty list for none; copied
+   *     none by default, so that every such certificate is a client's; copied
    * @return this
    * @throws IllegalArgumentException when a pattern has not 1 to 255 characters or there are too many
    */

@@ -48,7 +48,7 @@ class OptionRangesTest {
         arguments("advertisedPort", node, 0, 65_535), arguments("advertisedBusPort", node, 0, 65_535),
         arguments("advertisedRaftPort", node, 0, 65_535), arguments("advertisedHttpPort", node, 0, 65_535),
         arguments("redundancy", node, 0, 6), arguments("shards", node, 1, 1_024), arguments("weight", node, 1, 100),
-        arguments("requestTimeoutMs", node, 1, 3_600_000), arguments("maxRequestsInFlight", node, 1, 1_000_000),
+        arguments("requestTimeoutMs", node, 1, 3_600_000), arguments("maxRequestsInFlight", node, 0, 1_000_000),
         arguments("maxKeyBytes", node, 1, 65_536), arguments("maxValueBytes", node, 1, 16 * MIB),
         arguments("maxBatchBytes", node, KIB, 16 * MIB), arguments("startTimeoutMs", node, 100, 3_600_000),
         arguments("stopTimeoutMs", node, 100, 604_800_000),
@@ -179,6 +179,8 @@ class OptionRangesTest {
     misfit("placement.replaceAfterMs", options -> options.getPlacement().setReplaceAfterMs(9_999));
     misfit("advertisedRaftPort: 7 leads to no port", options -> options.setAdvertisedRaftPort(7));
     misfit("advertisedHttpPort: 7 leads to no port", options -> options.setAdvertisedHttpPort(7));
+    misfit("security.jwtKeys", options -> options.getSecurity().setJwtKeys("keys"));
+    misfit("security.jwtKeys", options -> options.getSecurity().setJwtIssuer("https://id.example"));
     misfit("security.certPath", options -> options.getSecurity().setCertPath("cert.pem").setKeyPath("key.pem"));
   }
 

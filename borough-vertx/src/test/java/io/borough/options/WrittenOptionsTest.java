@@ -43,6 +43,7 @@ class WrittenOptionsTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      {'stream':{'yielding-uploads':true}}       | stream.yielding-uploads: this option was deleted
       {'raft':{'fsync':true},'raft.fsync':false} | raft.fsync: is given twice
       {'raft.fsink':true}                        | raft.fsink: there is no such option
       {'port.x':1}                               | port.x: there is no such option

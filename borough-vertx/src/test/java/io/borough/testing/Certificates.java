@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
@@ -36,10 +37,14 @@ import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** An authority that issues certificates for tests, valid for a day. */
+/**
+ * An authority that issues certificates for tests, valid for a day. The options that it returns take every certificate
+ * without a URI for a node's.
+ */
 public final class Certificates {
   private static final String ADDRESS = "[0-9.]+";
   private static final Duration VALID = Duration.ofDays(1);
+  private static final List<String> ANY_NAME = List.of("*");
   private static final String P256 = "secp256r1";
 
   private final Path folder;
@@ -158,7 +163,8 @@ public final class Certificates {
     Files.move(Files.createSymbolicLink(volume.resolve("..data_tmp"), content.getFileName()), volume.resolve("..data"),
         StandardCopyOption.ATOMIC_MOVE);
     return new SecurityOptions().setCertPath(volume.resolve("tls.crt").toString())
-        .setKeyPath(volume.resolve("tls.key").toString()).setTrustPath(volume.resolve("ca.crt").toString());
+        .setKeyPath(volume.resolve("tls.key").toString()).setTrustPath(volume.resolve("ca.crt").toString())
+        .setNodeNames(files.getNodeNames());
   }
 
   private static KeyPair newKeys(String kind) {
@@ -200,7 +206,7 @@ public final class Certificates {
       throws IOException {
     Path key = pem(folder.resolve(name + ".key"), "PRIVATE KEY", keys.getPrivate().getEncoded());
     Path cert = pem(folder.resolve(name + ".crt"), "CERTIFICATE", certificate);
-    return new SecurityOptions().setKeyPath(key.toString()).setCertPath(cert.toString());
+    return new SecurityOptions().setKeyPath(key.toString()).setCertPath(cert.toString()).setNodeNames(ANY_NAME);
   }
 
   private static Path pem(Path file, String kind, byte[] der) throws IOException {

@@ -1,11 +1,11 @@
 package io.borough.junit5;
 
 import io.borough.Borough;
+import io.borough.impl.file.SettingsJson;
 import io.borough.impl.file.TextFiles;
 import io.borough.impl.log.Escapes;
 import io.borough.impl.schema.Difference;
 import io.borough.impl.schema.Difference.Kind;
-import io.borough.verticles.access.SettingsJson;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.schema.AppSchema;
 import io.borough.verticles.schema.SchemaComparison;

@@ -3,16 +3,20 @@ package io.borough.verticles.access;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.file.TextFiles;
+import io.borough.impl.log.LogLimiter;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.options.SecurityOptions;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
 
 /**
  * Finds the grant for the credentials of a request: a token of {@code security.httpToken} or of the tokens file, a JSON
@@ -25,13 +29,16 @@ public final class AccessControl {
   /** 1,000 ms: a changed file counts after two polls. */
   public static final long RELOAD_MS = 1_000;
 
+  private static final Logger LOG = EscapingLogger.of(AccessControl.class);
   private static final String BEARER = "Bearer ";
+  private static final String NODE = "node ";
   private static final Grant EVERYBODY = Grant.ofEverything("anybody").actingFor(null, new JsonObject());
 
   private final boolean open;
   private final FollowedFile file; // null for none
   private final WebTokens webTokens; // null for none
   private final AtomicLong fileVersion = new AtomicLong();
+  private final LogLimiter takenNames = new LogLimiter(16, Duration.ofMinutes(1));
   private volatile Tokens tokens;
 
   /**
@@ -114,7 +121,8 @@ public final class AccessControl {
    * Returns the grant of a request.
    *
    * @param authorization the header {@code Authorization}, which counts before a certificate; null when it is absent
-   * @param certificate whose certificate the client has shown; null for none. That of a node opens everything
+   * @param certificate whose certificate the client has shown; null for none. That of a node opens everything,
+   *     unless a line names it
    * @return null when the credentials are missing or wrong. Complete at once, but for a JSON web token that was not
    *     seen before; fails with {@code OVERLOADED} when too many of these are being checked
    */
@@ -130,8 +138,20 @@ public final class AccessControl {
     }
     String token = authorization.substring(BEARER.length()).trim();
     Grant grant = tokens.ofToken(token);
-    return grant == null && webTokens != null && WebTokens.isOne(token) ? webTokens.grantOf(token)
-        : Future.succeededFuture(grant);
+    return grant == null && webTokens != null && WebTokens.isOne(token)
+        ? webTokens.grantOf(token).map(this::unlessNameIsTaken) : Future.succeededFuture(grant);
+  }
+
+  /** Returns null for a JSON web token whose user would be one principal with the holder of other credentials. */
+  private Grant unlessNameIsTaken(Grant signed) {
+    String name = signed == null || signed.principal() == null ? null : signed.principal().name();
+    if (name == null || !tokens.hasName(name) && !name.startsWith(NODE)) {
+      return signed;
+    }
+    if (takenNames.allowsDistinct(name)) {
+      LOG.warn("A JSON web token is refused, because its sub {} is also the name of a token or a certificate", name);
+    }
+    return null;
   }
 
   /** Returns a number that grows after each change of the tokens or the keys. */
@@ -147,13 +167,14 @@ public final class AccessControl {
   }
 
   private Grant grantOf(CertificateIdentity certificate) {
-    if (certificate.isNode()) {
-      return Grant.ofEverything("node " + certificate.name());
-    }
-    if (file == null) { // as on the other ports: clients use data and do not change the cluster
+    List<Grant> lines = tokens.ofCertificate(certificate);
+    if (!lines.isEmpty()) {
+      return lines.getFirst();
+    } else if (certificate.isNode()) {
+      return Grant.ofEverything(NODE + certificate.name());
+    } else if (file == null) { // as on the other ports: clients use data and do not change the cluster
       return new Grant(certificate.name(), EnumSet.complementOf(EnumSet.of(AccessRole.OPERATOR)), List.of());
     }
-    Grant grant = tokens.ofCertificate(certificate.name());
-    return grant != null ? grant : new Grant(certificate.name(), EnumSet.noneOf(AccessRole.class), List.of());
+    return new Grant(certificate.name(), EnumSet.noneOf(AccessRole.class), List.of());
   }
 }

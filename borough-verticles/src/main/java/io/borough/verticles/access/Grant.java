@@ -72,7 +72,10 @@ public record Grant(String name, Set<AccessRole> roles, List<String> prefixes, P
       roles.add(roleOf(role));
     }
     that(!roles.isEmpty(), "roles: a role is missing");
-    return new Grant(name, roles, texts(json, "prefixes"));
+    List<String> prefixes = texts(json, "prefixes");
+    that(!prefixes.isEmpty() || !json.containsKey("prefixes"),
+        "prefixes: is empty; leave the field out to allow all partitions");
+    return new Grant(name, roles, prefixes);
   }
 
   /** Writes the fields that {@link #read} reads. */

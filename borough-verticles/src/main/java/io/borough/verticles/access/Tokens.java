@@ -1,6 +1,8 @@
 package io.borough.verticles.access;
 
+import io.borough.impl.file.SettingsJson;
 import io.borough.impl.file.TextFiles;
+import io.borough.impl.security.CertificateIdentity;
 import io.borough.verticles.io.PrivateFiles;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -15,10 +17,14 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -36,6 +42,7 @@ public final class Tokens {
   /** 32 bytes: nobody guesses them, so a plain SHA-256 is enough and costs a request nothing. */
   private static final int TOKEN_BYTES = 32;
 
+  private static final String HTTP_TOKEN = "security.httpToken";
   private static final int MAX_LINES = 10_000;
 
   /**
@@ -46,16 +53,19 @@ public final class Tokens {
 
   private final Map<String, Grant> byHash;
   private final Map<String, Grant> byCertificate;
+  private final Set<String> names = new HashSet<>(); // of all grants
 
   private Tokens(Map<String, Grant> byHash, Map<String, Grant> byCertificate) {
     this.byHash = byHash;
     this.byCertificate = byCertificate;
+    byHash.values().forEach(grant -> names.add(grant.name()));
+    names.addAll(byCertificate.keySet());
   }
 
   /** Returns the content of no file, with one token for everything, or with none when the text is empty. */
   static Tokens of(String tokenForEverything) {
     return new Tokens(tokenForEverything.isEmpty() ? Map.of()
-        : Map.of(salted(hash(tokenForEverything)), Grant.ofEverything("security.httpToken")), Map.of());
+        : Map.of(salted(hash(tokenForEverything)), Grant.ofEverything(HTTP_TOKEN)), Map.of());
   }
 
   /**
@@ -108,9 +118,19 @@ public final class Tokens {
     return byHash.get(salted(hash(token)));
   }
 
-  /** Returns the grant of the client certificate of a name, or null. */
-  Grant ofCertificate(String name) {
-    return byCertificate.get(name);
+  /** Returns the grants of the lines that name a certificate, in the order of its names. */
+  List<Grant> ofCertificate(CertificateIdentity holder) {
+    return holder.lineNames().stream().map(byCertificate::get).filter(Objects::nonNull).toList();
+  }
+
+  /** Returns the grants of all lines that name certificates. */
+  Collection<Grant> ofCertificates() {
+    return byCertificate.values();
+  }
+
+  /** Returns whether a name is the principal of a line, or that of {@code security.httpToken}. */
+  boolean hasName(String name) {
+    return names.contains(name) || name.equals(HTTP_TOKEN);
   }
 
   /** Returns a new token, which nobody has had before. */

@@ -107,10 +107,11 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
         || queue.bytes() > 0 && queue.bytes() + request.bytes() > maxQueuedBytes());
   }
 
-  /** Unless the application has set a number, each request counts as the largest that the budget leaves out. */
+  /** Without a fixed bound, each request counts as the largest that the budget leaves out. */
   private boolean isFullByCount() {
-    return queue.size() >= shared.options().getMaxQueued() && (shared.options().hasMaxQueued()
-        || queue.size() >= MemoryPlan.actorQueueBytes(shared.budget().get().maxBytes()) / ByteBudget.COUNTED_BYTES);
+    int fixed = shared.options().getMaxQueued();
+    return fixed > 0 ? queue.size() >= fixed : queue.size() >= MemoryPlan.LEAST_ACTOR_QUEUE
+        && queue.size() >= MemoryPlan.actorQueueBytes(shared.budget().get().maxBytes()) / ByteBudget.COUNTED_BYTES;
   }
 
   private long maxQueuedBytes() {

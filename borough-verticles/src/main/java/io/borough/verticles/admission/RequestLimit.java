@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Bounds the memory of a node's requests to actors and handlers, whatever their deadlines. Each instance may have
- * {@code maxRequestsInFlight} of them. Unless the application has set that option, all instances share further room,
- * which follows the heap.
+ * {@code maxRequestsInFlight} of them. If that option is 0, each has 1,024, and all instances share further room, which
+ * follows the heap.
  *
  * <p>Thread: any.
  */
@@ -30,8 +30,8 @@ public final class RequestLimit {
 
   /** Returns the limit of a node. */
   public static RequestLimit of(BoroughOptions options, MemoryPlan memory) {
-    return new RequestLimit(options.getMaxRequestsInFlight(),
-        options.hasMaxRequestsInFlight() ? 0 : memory.waitingRequests());
+    int fixed = options.getMaxRequestsInFlight();
+    return new RequestLimit(MemoryPlan.openRequests(fixed), fixed == 0 ? memory.waitingRequests() : 0);
   }
 
   public int perInstance() {

@@ -34,7 +34,7 @@ final class BusMessageGuard extends ByteToMessageDecoder {
   private final PeerCertificate certificate;
   private final MessageRefusals refusals;
   private final UnfinishedFrames.Connection unfinished;
-  private boolean identified;
+  private long identifiedAt = -1; // a version of the certificate
   private byte[] clientHeader; // null for a node, and without certificates
   private boolean refused;
 
@@ -44,9 +44,14 @@ final class BusMessageGuard extends ByteToMessageDecoder {
     /**
      * Returns the URI of the client at the other end; null for a node, and without certificates.
      *
-     * @throws SSLPeerUnverifiedException when the certificate is of another cluster
+     * @throws SSLPeerUnverifiedException when the certificate is of another cluster, or may use only the gateway
      */
     String client(ChannelHandlerContext context) throws SSLPeerUnverifiedException;
+
+    /** Returns a number that changes when {@link #client} may refuse a certificate that it has accepted. */
+    default long version() {
+      return 0;
+    }
   }
 
   BusMessageGuard(MessageRefusals refusals, UnfinishedFrames frames, PeerCertificate certificate) {
@@ -57,7 +62,7 @@ final class BusMessageGuard extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-    if (!refused && !identified) { // TLS is established before the first byte
+    if (!refused && identifiedAt != certificate.version()) { // TLS is established before the first byte
       identify(context, in);
     }
     if (refused) { // discards input until the connection is closed
@@ -119,7 +124,7 @@ final class BusMessageGuard extends ByteToMessageDecoder {
   }
 
   private void identify(ChannelHandlerContext context, ByteBuf in) {
-    identified = true;
+    identifiedAt = certificate.version();
     try {
       String client = certificate.client(context);
       if (client != null) {

@@ -1,6 +1,7 @@
 package io.borough.verticles.bus;
 
 import io.borough.impl.security.CertificateIdentity;
+import io.borough.impl.security.CertificateLimits;
 import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.access.PortGuards;
@@ -21,11 +22,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  *
  * <p>Thread: any; a connection is initialised on its event loop.
  */
-final class BusTransport extends NodeTransport {
+final class BusTransport extends NodeTransport implements BusMessageGuard.PeerCertificate {
   private final UnfinishedFrames frames = new UnfinishedFrames();
   private final int busPort;
   private final String clusterName;
   private final List<String> nodeNames;
+  private final CertificateLimits limits;
   private final MessageRefusals refusals;
 
   /**
@@ -34,17 +36,24 @@ final class BusTransport extends NodeTransport {
    * @param nodeNames the option {@code security.nodeNames}
    * @param separatesLoops false for the event loops that Vert.x would make
    */
-  BusTransport(int busPort, String clusterName, List<String> nodeNames, PortGuards guards, boolean separatesLoops) {
+  BusTransport(int busPort, String clusterName, List<String> nodeNames, CertificateLimits limits, PortGuards guards,
+      boolean separatesLoops) {
     super(guards, separatesLoops);
     guards.bind(busPort, guards.bus());
     this.busPort = busPort;
     this.clusterName = clusterName;
     this.nodeNames = List.copyOf(nodeNames);
+    this.limits = limits;
     this.refusals = guards.messages();
   }
 
-  /** Does what {@link BusMessageGuard.PeerCertificate} says. */
-  private String client(ChannelHandlerContext guard) throws SSLPeerUnverifiedException {
+  @Override
+  public long version() {
+    return limits.version();
+  }
+
+  @Override
+  public String client(ChannelHandlerContext guard) throws SSLPeerUnverifiedException {
     SslHandler tls = guard.pipeline().get(SslHandler.class);
     if (tls == null) {
       return null;
@@ -52,6 +61,7 @@ final class BusTransport extends NodeTransport {
     X509Certificate shown = (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
     try {
       CertificateIdentity holder = CertificateIdentity.of(shown, clusterName, nodeNames);
+      limits.check(holder);
       return holder.isNode() ? null : CertificateIdentity.uri(clusterName, false, holder.name());
     } catch (CertificateException e) {
       throw new SSLPeerUnverifiedException(e.getMessage());
@@ -64,9 +74,9 @@ final class BusTransport extends NodeTransport {
       ChannelPipeline pipeline = connection.pipeline();
       ChannelHandlerContext tls = pipeline.context(SslHandler.class);
       if (tls == null) {
-        pipeline.addFirst(new BusMessageGuard(refusals, frames, this::client));
+        pipeline.addFirst(new BusMessageGuard(refusals, frames, this));
       } else {
-        pipeline.addAfter(tls.name(), null, new BusMessageGuard(refusals, frames, this::client));
+        pipeline.addAfter(tls.name(), null, new BusMessageGuard(refusals, frames, this));
       }
       pipeline.addFirst(new QuietReset(), new DeadConnections(DeadConnections.ACCEPTED_SECONDS));
     }
@@ -78,7 +88,7 @@ final class BusTransport extends NodeTransport {
     ChannelFactory<? extends Channel> plain = super.channelFactory(domainSocket);
     ChannelFactory<Channel> quiet = () -> plain.newChannel().pipeline()
         .addFirst(new QuietReset(), new DeadConnections(DeadConnections.DIALLED_SECONDS),
-            new BusWriteGuard(this::client)).channel();
+            new BusWriteGuard(this)).channel();
     return QuietReset.isWanted() ? quiet : plain;
   }
 }

@@ -41,14 +41,15 @@ final class BusWriteGuard extends ChannelOutboundHandlerAdapter {
   }
 
   private final class Check extends ChannelOutboundHandlerAdapter {
-    private boolean identified;
+    private long identifiedAt = -1; // a version of the certificate
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise written) {
       try {
-        if (!identified) { // Vert.x writes only after the handshake
+        long version = certificate.version();
+        if (identifiedAt != version) { // Vert.x writes only after the handshake
           certificate.client(context);
-          identified = true;
+          identifiedAt = version;
         }
       } catch (SSLPeerUnverifiedException e) {
         refuse(message, written, ErrorCode.FORBIDDEN, "No event-bus message is sent to "

@@ -5,8 +5,10 @@ import com.hazelcast.spi.exception.RetryableHazelcastException;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.error.Failures;
+import io.borough.impl.security.CertificateLimits;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.options.BoroughOptions;
+import io.borough.verticles.access.CertificateLines;
 import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.logging.LibraryLogs;
 import io.borough.verticles.net.DedicatedThread;
@@ -142,11 +144,13 @@ final class ClusteredStart {
     if (options.isTracing() && vertxOptions.getTracingOptions() == null) {
       vertxOptions.setTracingOptions(new TracingOptions());
     }
+    CertificateLimits limits = CertificateLines.of(options.getSecurity());
     return template.builder.with(vertxOptions)
         .withTransport(new BusTransport(bus.bound().getPort(), options.getClusterName(),
-            options.getSecurity().getNodeNames(), guards, template.isOwn))
+            options.getSecurity().getNodeNames(), limits, guards, template.isOwn))
         .withClusterManager(manager)
         .buildClustered()
+        .onSuccess(vertx -> CertificateLines.follow(limits, vertx))
         .onSuccess(vertx -> vertx.eventBus().serializableChecker(name -> false)); // it could allocate any size
   }
 

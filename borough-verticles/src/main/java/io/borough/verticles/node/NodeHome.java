@@ -4,11 +4,13 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.node.ResourceStack;
 import io.borough.impl.node.TransportChoice;
 import io.borough.impl.node.UnusedOptions;
+import io.borough.impl.security.CertificateLimits;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.bus.BusProtection;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.AccessControl;
+import io.borough.verticles.access.CertificateLines;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.bus.BusAddresses;
@@ -48,7 +50,8 @@ public record NodeHome(DataFolder folder, HostAddress host, NodeCertificates cer
   static NodeHome open(BoroughOptions options, Vertx given, Machine machine, ResourceStack resources) {
     RatisVersion.check();
     MachineCheck.check(options.getStorage());
-    NodeCertificates certificates = openCertificates(options, resources);
+    CertificateLimits limits = CertificateLines.of(options.getSecurity());
+    NodeCertificates certificates = openCertificates(options, limits, resources);
     AccessControl.check(options.getSecurity());
     RocksLibrary.prepare();
     HostAddress host = HostAddress.of(options, machine.names());
@@ -62,6 +65,7 @@ public record NodeHome(DataFolder folder, HostAddress host, NodeCertificates cer
     TransportChoice transport = TransportChoice.of(given, options, resources);
     if (given != null && !transport.isSockets()) {
       BusProtection.require(given, options.getSecurity());
+      CertificateLines.requireOn(given, limits);
     }
     warnOfUnused(options, given, transport);
     Consumer<DataFolder> checkBase = known -> {
@@ -105,7 +109,7 @@ public record NodeHome(DataFolder folder, HostAddress host, NodeCertificates cer
         .join();
   }
 
-  /** Warns of the options that the transport cannot use. Programs of earlier releases set them, and must start. */
+  /** Warns of the options that the transport cannot use. They are ports and addresses, and open nothing. */
   private static void warnOfUnused(BoroughOptions options, Vertx given, TransportChoice transport) {
     String unused = null;
     if (transport.isSockets()) {
@@ -121,8 +125,9 @@ public record NodeHome(DataFolder folder, HostAddress host, NodeCertificates cer
     }
   }
 
-  private static NodeCertificates openCertificates(BoroughOptions options, ResourceStack resources) {
-    NodeCertificates certificates = NodeCertificates.open(options);
+  private static NodeCertificates openCertificates(BoroughOptions options, CertificateLimits limits,
+      ResourceStack resources) {
+    NodeCertificates certificates = NodeCertificates.open(options, limits);
     if (certificates != null) {
       resources.add(() -> {
         certificates.close();

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
  * Checks {@code base} of a node that uses sockets on the application's clustered Vert.x. On the event bus that option
  * is empty or names Hazelcast's addresses, and on sockets neither finds a node.
  *
- * <p>A start fails only when it cannot succeed; otherwise the node warns. Blocks on DNS.
+ * <p>A start fails when it cannot succeed or could found a second cluster; otherwise the node warns. Blocks on DNS.
  */
 final class SocketBaseCheck {
   private static final Logger LOG = EscapingLogger.of(SocketBaseCheck.class);
@@ -59,8 +59,9 @@ final class SocketBaseCheck {
     } else if (!wrong.isEmpty()) {
       LOG.warn("base: names Hazelcast's {}, where no node takes sockets. {}", wrong, REMEDY);
     } else if (base.isEmpty() && !hasCluster) {
-      LOG.warn("base: is empty, so this node founds a cluster of its own, even if other members of this Vert.x cluster"
-          + " have nodes. They would serve the same addresses of the event bus with other data. {}", REMEDY);
+      throw ErrorCode.INVALID_OPTION.failure("base: is empty, so each node on this clustered Vert.x would found a"
+          + " cluster, and they would serve the same addresses of the event bus with different data. " + REMEDY
+          + ". A single node names its own");
     }
   }
 

@@ -8,6 +8,7 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.RunningTime;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @UnitTest
 @ExtendWith(VertxExtension.class)
 class RequestSlotsTest {
-  private static final int SLOTS = new BoroughOptions().getMaxRequestsInFlight();
+  private static final int SLOTS = MemoryPlan.openRequests(BoroughOptions.DEFAULT_MAX_REQUESTS_IN_FLIGHT);
   private static final long PATIENT_MS = 60_000;
 
   private final Promise<Payload> slow = Promise.promise();
@@ -62,7 +63,7 @@ class RequestSlotsTest {
   @Test
   void aLongQueueIsAcceptedWhole(Vertx vertx) {
     node = new ActorNode(vertx, Actor::new, new ActorOptions(), SLOTS);
-    List<Future<?>> queued = send(ActorOptions.DEFAULT_MAX_QUEUED, "actor-slow");
+    List<Future<?>> queued = send(MemoryPlan.LEAST_ACTOR_QUEUE, "actor-slow");
     awaitWaiting(queued.size() - 1);
     slow.complete();
     await(Future.all(queued));

@@ -8,7 +8,6 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.impl.memory.MemoryPlan;
-import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.FunctionHandler;
 import io.vertx.core.Future;
@@ -69,7 +68,7 @@ abstract class SlowPartitionsContract extends SlowPartitionsFixture {
     setByATurn(busy, 300, waits().now().plusMillis(200));
     Instant allDue = waits().now().plusMillis(500);
     onRequest.put(busy.name(), this::hang);
-    for (int i = 0; i < ActorOptions.DEFAULT_MAX_QUEUED; i++) {
+    for (int i = 0; i < MemoryPlan.LEAST_ACTOR_QUEUE; i++) {
       node().request(busy.name(), Payload.of(null), PATIENT);
     }
     waits().until(() -> waits().now().isAfter(allDue));
@@ -128,7 +127,8 @@ abstract class SlowPartitionsContract extends SlowPartitionsFixture {
   void requestsThatAHandlerDoesNotAnswerLeaveRoomForOtherPartitions() {
     waits().await(FunctionHandler.deploy(node(), request -> request.partition().name().equals("unanswered")
         ? released.future().mapEmpty() : Future.succeededFuture()));
-    long most = new BoroughOptions().getMaxRequestsInFlight() + new MemoryPlan(heapBytes()).waitingRequests();
+    long most = MemoryPlan.openRequests(BoroughOptions.DEFAULT_MAX_REQUESTS_IN_FLIGHT)
+        + new MemoryPlan(heapBytes()).waitingRequests();
     List<Future<Payload>> open = IntStream.rangeClosed(0, (int) most)
         .mapToObj(i -> node().request("unanswered", Payload.of(null), PATIENT)).toList();
     waits().until(() -> open.stream().anyMatch(Future::failed));

@@ -3,7 +3,6 @@ package io.borough.verticles.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.memory.MemoryPlan;
-import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.json.JsonObject;
@@ -34,12 +33,16 @@ class RequestLimitTest {
   }
 
   @Test
-  void aNumberThatWasSetIsFixedEvenIfItIsTheDefault() {
-    for (BoroughOptions given : List.of(new BoroughOptions().setMaxRequestsInFlight(1_024),
-        new BoroughOptions(JsonObject.of("maxRequestsInFlight", 1_024)))) {
-      assertThat(fill(RequestLimit.of(new BoroughOptions(given), MEMORY).newCount())).isEqualTo(1_024);
+  void theDefaultMeansTheSameWhetherItIsSetOrLeftOut() {
+    for (BoroughOptions given : List.of(new BoroughOptions(new BoroughOptions().toJson()),
+        new BoroughOptions().setMaxRequestsInFlight(BoroughOptions.DEFAULT_MAX_REQUESTS_IN_FLIGHT))) {
+      assertThat(fill(RequestLimit.of(given, MEMORY).newCount())).isEqualTo(1_024 + 8_192);
     }
-    assertThat(new ActorOptions(new ActorOptions().setMaxQueued(1_000)).hasMaxQueued()).isTrue();
-    assertThat(new ActorOptions(new ActorOptions()).hasMaxQueued()).isFalse();
+  }
+
+  @Test
+  void anyOtherNumberIsFixed() {
+    assertThat(fill(RequestLimit.of(new BoroughOptions().setMaxRequestsInFlight(1_024), MEMORY).newCount()))
+        .isEqualTo(1_024);
   }
 }

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.async.Ticker;
+import io.borough.impl.security.CertificateLimits;
 import io.borough.testing.SecondTier;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.access.PortGuards;
@@ -32,7 +33,7 @@ class DeadConnectionsTest {
   private static final int LARGE_BYTES = 32 << 20; // more than the kernel takes
 
   private final BusTransport transport =
-      new BusTransport(BUS_PORT, "c", List.of(), new PortGuards(Ticker.SYSTEM), true);
+      new BusTransport(BUS_PORT, "c", List.of(), CertificateLimits.NONE, new PortGuards(Ticker.SYSTEM), true);
   private final Vertx vertx = Vertx.builder().withTransport(transport).build();
   private final NetClient client = vertx.createNetClient();
 

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.ClusteredVertx;
 import io.borough.error.ErrorCode;
 import io.borough.impl.transport.VertxCluster;
 import io.borough.options.BoroughOptions;
@@ -22,9 +23,11 @@ import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +49,7 @@ class CertificatesOnTheBusTest {
 
   private final VertxCluster members = new VertxCluster();
   private final List<Borough> nodes = new ArrayList<>();
+  private final List<Vertx> built = new CopyOnWriteArrayList<>();
   private SecurityOptions security;
 
   @BeforeEach
@@ -56,6 +60,7 @@ class CertificatesOnTheBusTest {
   @AfterEach
   void stop() {
     await(Future.join(nodes.stream().map(Borough::stop).toList()));
+    built.forEach(vertx -> await(vertx.close()));
     members.close();
   }
 
@@ -107,6 +112,17 @@ class CertificatesOnTheBusTest {
     await(node.start().compose(up -> node.partition("p").put(KEY, VALUE)));
 
     assertThat(await(node.ring()).nodes().getFirst().busPort()).isPositive();
+  }
+
+  @Test
+  void aNodeThatLimitsACertificateDoesNotStartOnABusThatWouldAdmitIt() throws IOException {
+    Path tokens = Files.writeString(folder.resolve("tokens"), "{\"certificate\":\"a\",\"roles\":[\"reader\"]}");
+    BoroughOptions limiting = options().setSecurity(new SecurityOptions(security).setTokensPath(tokens.toString()));
+
+    assertThat(Futures.failure(track(Borough.create(members.start(mutualTls()), limiting)).start()))
+        .hasMessageContainingAll("security.tokensPath", "ClusteredVertx.builder", "SOCKETS");
+    await(track(Borough.create(await(ClusteredVertx.builder(limiting).buildClustered().onSuccess(built::add)),
+        limiting)).start());
   }
 
   private EventBusOptions mutualTls() {

@@ -130,10 +130,12 @@ class SocketsOnClusteredVertxTest {
   }
 
   @Test
-  void aNodeWithoutBaseWarnsThatItFoundsAClusterOfItsOwnAndAlwaysStartsAlone() {
+  void aNewNodeFoundsAClusterAloneOnlyIfItsBaseSaysSoAndThenAlwaysStarts() {
+    assertRefused(onSockets(0).setBase(List.of()));
+    assertThat(folder).isEmptyDirectory();
+
     try (CapturedLog log = new CapturedLog()) {
-      await(create(members.get(0), onBus(0).setTransport(Transport.SOCKETS).setBase(List.of())).start());
-      assertThat(log.text()).contains("base: is empty, so this node founds a cluster of its own");
+      await(create(members.get(0), onSockets(0).setBase(sockets().subList(0, 1))).start());
       stopAll();
 
       await(create(members.get(0), onBus(0).setTransport(Transport.SOCKETS)).start());
@@ -145,7 +147,7 @@ class SocketsOnClusteredVertxTest {
     assertThat(Futures.failure(create(members.get(0), options).start()))
         .isInstanceOfSatisfying(BoroughException.class,
             refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_OPTION))
-        .hasMessageContainingAll("Hazelcast", "a port of its own");
+        .hasMessageContainingAll(options.getPort() == 0 ? "Hazelcast" : "base: is empty", "a port of its own");
   }
 
   /** Waits for a request to each server of an address, which Vert.x calls in turn. */

@@ -39,7 +39,7 @@ class UnusedOptionsTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       {"httpHosts":["a"],"security.httpToken":"secret-0123456789"} | httpHosts, security.httpToken
-      {"httpPort":0,"httpHosts":["a"],"security.jwtIssuer":"i"}    | security.jwtIssuer
+      {"httpPort":0,"httpHosts":["a"],"security.jwtAudience":"i"}  | security.jwtAudience
       {"security.nodeNames":["node-*"]}                            | security.nodeNames
       {"backup.keep":3,"shards":9}                                 | backup.keep
       {"role":"CLIENT","shards":9,"raft.fsync":false,"httpPort":0} | httpPort, raft.fsync, shards

@@ -99,7 +99,8 @@ class FeedsHttpTest {
     BoroughOptions options = cluster.options(0).setHttpPort(0).setSecurity(new SecurityOptions()
         .setHttpToken(TOKEN.substring(TOKEN.lastIndexOf(' ') + 1))
         .setTokensPath(Files.writeString(folder.resolve("tokens"), "").toString())
-        .setJwtKeys(Files.writeString(folder.resolve("keys"), "{\"keys\":[" + JWT_KEY + "]}").toString()));
+        .setJwtKeys(Files.writeString(folder.resolve("keys"), "{\"keys\":[" + JWT_KEY + "]}").toString())
+        .setJwtIssuer("provider"));
     options.getFeed().setWindowBytes(4 << 20);
     node = cluster.add(options);
     vertx = Vertx.vertx();
@@ -422,7 +423,7 @@ class FeedsHttpTest {
     eventually(() -> RawHttp.ask(port, "GET", "/ring", "Authorization: Bearer " + narrowed).status() == 200);
     JWTAuth provider = JWTAuth.create(vertx, new JWTAuthOptions().addJwk(JWT_KEY));
     LongFunction<String> jwt = seconds -> "Authorization: Bearer " + provider.generateToken(JsonObject.of(
-        "aud", "borough", "exp", Instant.now().getEpochSecond() + seconds,
+        "iss", "provider", "aud", "borough", "exp", Instant.now().getEpochSecond() + seconds,
         "borough", JsonObject.of("roles", JsonArray.of("reader"))));
 
     String target = "/partitions/guarded/changes?prefix=eg";

@@ -51,7 +51,8 @@ class KeyRotationHttpTest {
   private void startGateway() throws IOException {
     Path tokens = Files.writeString(folder.resolve("tokens"), "");
     gateway = Gateways.of(new MemoryNode(), new BoroughOptions().setHttpPort(0)
-        .setSecurity(new SecurityOptions().setJwtKeys(provider.url()).setTokensPath(tokens.toString())));
+        .setSecurity(new SecurityOptions().setJwtKeys(provider.url()).setJwtIssuer(IdentityProvider.ISSUER)
+            .setTokensPath(tokens.toString())));
     await(vertx.deployVerticle(gateway));
   }
 

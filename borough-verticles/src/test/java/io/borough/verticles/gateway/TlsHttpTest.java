@@ -77,6 +77,14 @@ class TlsHttpTest {
         .isEqualTo(longBody);
   }
 
+  @Test
+  void aLineLimitsACertificateAlsoIfItsNameMatchesThoseOfNodes() throws IOException {
+    HttpClient shop = gateway.client(HttpVersion.HTTP_1_1, gateway.authority.issue("shop", "shop.example.org"));
+
+    assertThat(ask(shop, HttpMethod.PUT, "/partitions/wallet%2Fann/entries/k").status()).isEqualTo(403);
+    assertThat(ask(shop, HttpMethod.PUT, "/partitions/cart%2Fann/entries/k").status()).isEqualTo(204);
+  }
+
   /** With HTTP/2 all requests of a client share a connection: what is refused must not end the others. */
   @Test
   void aRefusedBodyEndsOnlyItsOwnStream() {

@@ -60,7 +60,11 @@ class WebTokensHttpTest {
     Path file = Files.writeString(folder.resolve("keys"),
         new JsonObject().put("keys", new JsonArray().add(published)).encode());
     gateway = Gateways.of(new MemoryNode(), new BoroughOptions().setHttpPort(0).setSecurity(
-        new SecurityOptions().setJwtKeys(file.toString()).setJwtIssuer("https://id.example")));
+        new SecurityOptions().setJwtKeys(file.toString()).setJwtIssuer("https://id.example")
+            .setTokensPath(Files.writeString(folder.resolve("tokens"), """
+                {"name":"billing","roles":["reader"],"sha256":"%s"}
+                {"certificate":"reports","roles":["reader"]}
+                """.formatted("0".repeat(64))).toString())));
     vertx.deployVerticle(gateway).onComplete(test.succeedingThenComplete());
   }
 
@@ -120,6 +124,21 @@ class WebTokensHttpTest {
       assertThat(put("cart1", token)).as(token).isEqualTo(401);
     }
     assertThat(RawHttp.ask(gateway.port(), "GET", "/ring").status()).isEqualTo(401);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"billing", "reports", "security.httpToken", "node n1"})
+  void aSubjectThatIsTheNameOfOtherCredentialsIsRefused(String subject) {
+    String token = provider.generateToken(JsonObject.of("sub", subject, "borough", new JsonObject(SHOP)),
+        valid().setAlgorithm("ES256"));
+    for (int i = 0; i < 2; i++) { // checked, and then known
+      assertThat(put("cart3", token)).isEqualTo(401);
+    }
+  }
+
+  @Test
+  void anEmptyListOfPrefixesOpensNothing() {
+    assertThat(put("p", token(provider, "{\"roles\":[\"writer\"],\"prefixes\":[]}", valid()))).isEqualTo(401);
   }
 
   private static String tokenThatEnded(int secondsAgo) {

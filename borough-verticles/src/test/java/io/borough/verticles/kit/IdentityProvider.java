@@ -29,6 +29,9 @@ import javax.net.ssl.SSLSocketFactory;
  * it is closed, so that its tests must run isolated.
  */
 public final class IdentityProvider implements AutoCloseable {
+  /** The claim {@code iss} of its tokens. */
+  public static final String ISSUER = "https://id.example";
+
   private static final long DRIP_MS = 50;
 
   private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
@@ -101,7 +104,7 @@ public final class IdentityProvider implements AutoCloseable {
   public String token(String id) {
     return tokens.computeIfAbsent(id, absent -> JWTAuth.create(vertx, new JWTAuthOptions().addJwk(key(id)))
         .generateToken(JsonObject.of("borough", JsonObject.of("roles", JsonArray.of("reader"))),
-            new JWTOptions().setExpiresInSeconds(600).addAudience("borough")));
+            new JWTOptions().setExpiresInSeconds(600).addAudience("borough").setIssuer(ISSUER)));
   }
 
   /** Returns how many requests have arrived. */

@@ -155,7 +155,8 @@ public final class ClientRuntime {
             options.getRequestTimeoutMs(), options.getStream().getMaxPendingCalls()),
         new NodeBus(new BusHost(vertx, options.getClusterName(), cluster::requestInRun, membership, routes,
             messenger.budget(), messenger.refusals(), traffic, ticker(),
-            Math.min(options.getMaxRequestsInFlight(), options.getStream().getMaxPendingCalls()),
+            Math.min(MemoryPlan.openRequests(options.getMaxRequestsInFlight()),
+                options.getStream().getMaxPendingCalls()),
             options.getStopTimeoutMs())),
         BlobMemory.of(messenger.budget()), linesOn(messenger.context())));
     views.open(vertx);

@@ -13,6 +13,9 @@ import io.borough.impl.async.Ticker;
  * @param heapBytes the most bytes that the heap may have
  */
 public record MemoryPlan(long heapBytes) {
+  /** So many requests may wait for one partition's actor on any heap, unless {@code maxQueued} fixes a number. */
+  public static final int LEAST_ACTOR_QUEUE = 1_000;
+
   /** The open calls of this node, which leave capacity for the calls of other nodes. */
   public static final double OWN_CALLS_SHARE = 0.5;
 
@@ -144,6 +147,14 @@ public record MemoryPlan(long heapBytes) {
   /** Returns the published bytes that wait for slow subscribers, a sixteenth: an item may exist decoded too. */
   public long unreadItemBytes() {
     return heapBytes / 16;
+  }
+
+  /**
+   * Returns how many requests one instance has open at once. Without a fixed bound that is 1,024: at 5 ms a request,
+   * 200,000 requests a second.
+   */
+  public static int openRequests(int maxRequestsInFlight) {
+    return maxRequestsInFlight == 0 ? 1_024 : maxRequestsInFlight;
   }
 
   /**

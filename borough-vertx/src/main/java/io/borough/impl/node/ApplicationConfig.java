@@ -1,7 +1,9 @@
 package io.borough.impl.node;
 
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.log.EscapingLog;
+import io.borough.impl.options.DeletedOptions;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -9,10 +11,9 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Reads a node's options from an application's configuration, such as the one that vertx-config merges from files,
@@ -22,115 +23,133 @@ import java.util.stream.Stream;
 public final class ApplicationConfig {
   static final String SECTION = "borough";
   private static final EscapingLog LOG = new EscapingLog(ApplicationConfig.class);
-  private static final String QUIET_LIBRARIES = "borough.quietLibraries"; // a system property, and no option
-  private static final String SECURITY = "security.";
+  private static final String PREFIX = "BOROUGH_";
+
+  /** The system properties that Borough and its test kit read themselves. */
+  private static final List<String> OWN_PROPERTIES = List.of("borough.quietLibraries", "borough.raft.sharedStreams",
+      "borough.strictInvariants", "borough.schema", "borough.test.seed");
+
   private static final String OF_KUBERNETES = "\\w+_(SERVICE_\\w+|PORT_[0-9]+_\\w+)"; // for a service named borough
   private static final Map<String, Object> DEFAULTS = flatten(new BoroughOptions().toJson());
 
   private ApplicationConfig() {}
 
   /**
-   * Returns the options of a configuration, which are not validated against each other. Unless the configuration is
-   * empty, it must have some.
+   * Returns the options of a configuration, which are not validated against each other. Blocks on the disk.
    *
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION}; the message begins with the option
    */
   static BoroughOptions read(JsonObject config) {
-    return read(config, LOG::warn);
+    LauncherConf.refuseRepeatedKeys();
+    if (!hasSection(config)) {
+      return readWhole(config);
+    }
+    Map<String, Object> values = valuesIn(config);
+    for (MisplacedOptions.Key key : MisplacedOptions.in(config, DEFAULTS.keySet())) {
+      boolean isGiven = key.options().stream().anyMatch(values::containsKey);
+      if (!key.isOftenTheApplications() && !(isGiven && key.isInOtherObject())) {
+        throw key.refusal();
+      } else if (!isGiven) {
+        LOG.warn(key.advice());
+      }
+    }
+    BoroughOptions options = options(values, "");
+    NodeVariables.refuseTokenOfCommands(options, config.getMap());
+    return options;
+  }
+
+  /** Reads a configuration that has nothing but options. Variables alone are what remains of a missing file. */
+  private static BoroughOptions readWhole(JsonObject config) {
+    Map<String, Object> values = flatten(config);
+    if (values.isEmpty() || config.fieldNames().stream()
+        .anyMatch(key -> key.startsWith(PREFIX) || key.startsWith(SECTION + "."))) {
+      throw ErrorCode.INVALID_OPTION.failure(SECTION + ": the configuration has no object \"" + SECTION + "\". Vert.x"
+          + " skips a file that is missing or is no valid JSON, also that of --conf. If the node needs no file, add"
+          + " \"" + SECTION + "\": {}");
+    }
+    return options(values, ". If this is the application's whole configuration, put the node's options into its"
+        + " object \"" + SECTION + "\"");
   }
 
   /** Returns whether a configuration has the node's object. */
   static boolean hasSection(JsonObject config) {
-    return config.containsKey(SECTION);
+    return config.getValue(SECTION) != null;
   }
 
-  /** Throws {@code INVALID_OPTION} unless a configuration has the node's object. */
-  static void requireSection(JsonObject config) {
-    if (config.getValue(SECTION) == null) {
-      throw ErrorCode.INVALID_OPTION.failure(SECTION + ": the configuration has no object \"" + SECTION + "\". Vert.x's"
-          + " launcher passes an empty configuration if the file of --conf is missing or is no valid JSON");
+  /** Throws {@code INVALID_OPTION} if a configuration has a slip, or sets an option otherwise than the node has it. */
+  static void requireAgreement(BoroughOptions options, JsonObject config) {
+    LauncherConf.refuseRepeatedKeys();
+    valuesIn(config).forEach((option, value) -> {
+      if (!has(options, option, value)) {
+        throw ErrorCode.INVALID_OPTION.failure(option + ": the configuration gives it another value than the"
+            + " constructor of the BoroughVerticle. Set it in one place, or pass no options to the constructor");
+      }
+    });
+    for (MisplacedOptions.Key key : MisplacedOptions.in(config, DEFAULTS.keySet())) {
+      if (!key.isOftenTheApplications() && key.options().stream().noneMatch(each -> repeats(options, each, key))) {
+        throw ErrorCode.INVALID_OPTION.failure(key.path() + ": is not read, because the BoroughVerticle has options"
+            + " from its constructor. Set it there, or rename the key if it is the application's");
+      }
+    }
+    NodeVariables.refuseTokenOfCommands(options, config.getMap());
+  }
+
+  private static boolean has(BoroughOptions options, String option, Object value) {
+    Object given = flatten(options(Map.of(option, value), "").toJson()).get(option);
+    return Objects.equals(given, flatten(options.toJson()).get(option));
+  }
+
+  private static boolean repeats(BoroughOptions options, String option, MisplacedOptions.Key key) {
+    try {
+      return has(options, option, key.value());
+    } catch (BoroughException e) { // the option cannot have that value
+      return false;
     }
   }
 
-  /**
-   * Returns the keys at the top of a configuration that name options, in any form, without those that give a node's
-   * options the values that they have.
-   */
-  static List<String> keysThatDifferFrom(BoroughOptions options, JsonObject config) {
-    JsonObject own = options.toJson();
-    Map<String, Object> values = flatten(own);
-    values.putAll(own.getMap());
-    return values.keySet().stream().flatMap(option -> Stream.concat(variablesOf(option).stream(),
-        Stream.of(SECTION + "." + option, option)).filter(key -> !MisplacedOptions.OFTEN_THE_APPLICATIONS.contains(key)
-            && config.getMap().get(key) != null && differs(config.getMap().get(key), values.get(option)))).toList();
-  }
-
-  private static boolean differs(Object given, Object own) {
-    Object value = plain(given);
-    if (own instanceof JsonObject group) {
-      return value instanceof Map<?, ?> fields && group.fieldNames().stream()
-          .anyMatch(name -> fields.get(name) != null && differs(fields.get(name), group.getValue(name)));
-    }
-    return isSet(value) && !plain(typed(own, value)).toString().equals(plain(own).toString());
-  }
-
-  /** Returns a map or a list, which unlike JSON can be printed whatever an application has put into it. */
-  private static Object plain(Object value) {
-    return value instanceof JsonObject object ? object.getMap()
-        : value instanceof JsonArray array ? array.getList() : value;
-  }
-
-  /** Returns the options of a configuration, and passes on a warning for each key that may be a slip. */
-  static BoroughOptions read(JsonObject config, Consumer<String> warnings) {
+  /** Returns the values that the node's object, the keys with its prefix and the variables give to options. */
+  private static Map<String, Object> valuesIn(JsonObject config) {
     Map<String, Object> values = new LinkedHashMap<>();
-    Object section = config.getValue(SECTION);
-    if (section instanceof JsonObject fields) {
+    if (config.getValue(SECTION) instanceof JsonObject fields) {
       values.putAll(flatten(fields));
-    } else if (section != null) {
+    } else if (hasSection(config)) {
       throw ErrorCode.INVALID_OPTION.failure(SECTION + ": must be an object");
     }
     for (String key : config.fieldNames()) {
-      if (key.equals(QUIET_LIBRARIES)) {
-        continue;
-      }
-      String option = key.startsWith(SECTION + ".") ? key.substring(SECTION.length() + 1) : null;
-      if (option != null && (isOption(option) || System.getProperty(key) == null)) {
-        values.put(option, config.getValue(key));
-        checkAsTyped(key, config.getValue(key), System.getProperty(key), option, warnings);
-      } else if (option != null || isUnknownVariable(key, config.getValue(key))) { // perhaps meant for another program
-        warnings.accept(key + ": there is no such option, and the node does not use it");
-      }
-    }
-    for (String option : DEFAULTS.keySet()) {
-      List<String> variables = variablesOf(option).stream().filter(each -> isSet(config.getValue(each))).toList();
-      if (!variables.isEmpty()) {
-        String first = variables.get(0);
-        values.put(option, config.getValue(first));
-        checkAsTyped(first, config.getValue(first), System.getenv(first), option, warnings);
-        variables.stream().filter(other -> !config.getValue(other).equals(config.getValue(first)))
-            .forEach(other -> warnings.accept(other + ": is not used, because " + first + " has another value"));
+      if (key.startsWith(SECTION + ".") && !OWN_PROPERTIES.contains(key)) {
+        flatten(JsonObject.of(key, config.getValue(key))).forEach((name, value) -> {
+          String option = name.substring(SECTION.length() + 1);
+          checkAsTyped(name, value, System.getProperty(name), option);
+          values.put(option, value);
+        });
+      } else if (isUnknownVariable(key, config.getMap().get(key))) {
+        throw ErrorCode.INVALID_OPTION.failure(DeletedOptions.refusalOf(key));
       }
     }
-    if (section != null || !values.isEmpty()) {
-      refuseMisplaced(config, section != null, values);
-      MisplacedOptions.in(config, DEFAULTS.keySet(), values.keySet()).forEach(warnings);
-      return options(values, "");
-    }
-    if (config.isEmpty()) {
-      warnings.accept("The configuration has no object \"" + SECTION + "\" and no option, so the node has the"
-          + " defaults");
-      return new BoroughOptions();
-    }
-    return options(flatten(config), ". If this is the application's whole configuration, put the node's options into"
-        + " its object \"" + SECTION + "\"");
+    DEFAULTS.keySet().forEach(option -> variableOf(option, config).ifPresent(value -> values.put(option, value)));
+    return values;
   }
 
-  /** Warns of a text that vertx-config has made another number of. The number stays: a node may have its data there. */
-  private static void checkAsTyped(String key, Object value, String typed, String option, Consumer<String> warnings) {
+  private static Optional<Object> variableOf(String option, JsonObject config) {
+    List<String> variables = NodeVariables.of(option);
+    variables.forEach(each -> checkAsTyped(each, config.getValue(each), System.getenv(each), option));
+    List<Object> values = variables.stream().map(config::getValue).filter(ApplicationConfig::isSet).distinct().toList();
+    if (values.size() > 1) {
+      throw ErrorCode.INVALID_OPTION.failure(option + ": " + String.join(" and ", variables) + " give it different"
+          + " values. Unset one of them");
+    }
+    return values.stream().findFirst();
+  }
+
+  /** Refuses a protection that is empty, and a text that vertx-config has made another number of. */
+  private static void checkAsTyped(String key, Object value, String typed, String option) {
+    if (NodeVariables.protects(option)) {
+      NodeVariables.refuseEmpty(key, value);
+    }
     if (DEFAULTS.get(option) instanceof String && value instanceof Number && typed != null
         && !typed.equals(value.toString())) {
-      warnings.accept(key + ": has arrived as a number, and not as it was typed. Set \"raw-data\" in the stores of"
-          + " vertx-config");
+      throw ErrorCode.INVALID_OPTION.failure(key + ": has arrived as a number, and not as it was typed. Write it as"
+          + " that number if the node has run with it, and set \"raw-data\" in the stores of vertx-config");
     }
   }
 
@@ -140,27 +159,9 @@ public final class ApplicationConfig {
   }
 
   private static boolean isUnknownVariable(String key, Object value) {
-    return key.startsWith("BOROUGH_") && isSet(value) && !key.matches(OF_KUBERNETES)
-        && DEFAULTS.keySet().stream().noneMatch(option -> variablesOf(option).contains(key));
-  }
-
-  /**
-   * Refuses the keys that are named as options and stand outside the node's object. Without that object, one variable
-   * would otherwise make a file of options the application's. A node that starts from the default folder looks as if
-   * its data were lost, so {@code dataDir} is refused beside the object too.
-   */
-  private static void refuseMisplaced(JsonObject config, boolean hasSection, Map<String, Object> values) {
-    JsonObject named = new JsonObject();
-    config.fieldNames().stream().filter(key -> hasSection ? key.equals("dataDir") : isOption(key))
-        .forEach(key -> named.put(key, config.getValue(key)));
-    for (String option : flatten(named).keySet()) {
-      if (DEFAULTS.containsKey(option) && !values.containsKey(option)
-          && !MisplacedOptions.OFTEN_THE_APPLICATIONS.contains(option)) {
-        throw ErrorCode.INVALID_OPTION.failure(option + ": stands outside the object \"" + SECTION + "\", and so is not"
-            + " the node's, which has other options of its own. Set " + SECTION + "." + option
-            + (hasSection || option.equals("dataDir") ? "" : ", or add that object if the key is the application's"));
-      }
-    }
+    return key.regionMatches(true, 0, PREFIX, 0, PREFIX.length()) && isSet(value) && !key.matches(OF_KUBERNETES)
+        && !NodeVariables.OF_COMMANDS.contains(key)
+        && DEFAULTS.keySet().stream().noneMatch(option -> NodeVariables.of(option).contains(key));
   }
 
   /** Kubernetes sets BOROUGH_PORT to {@code tcp://...} in every container beside a service with the name borough. */
@@ -185,13 +186,6 @@ public final class ApplicationConfig {
     }
     boolean isWhole = value instanceof BigInteger || value instanceof Long || value instanceof Integer;
     return initial instanceof String && isWhole ? value.toString() : value;
-  }
-
-  /** Returns the environment variables of an option, whose name has a dot when it is nested. */
-  public static List<String> variablesOf(String option) {
-    String variable = "BOROUGH_" + option.replaceAll("([A-Z])", "_$1").replace('.', '_').toUpperCase(Locale.ROOT);
-    return option.startsWith(SECURITY) ? List.of(variable, variablesOf(option.substring(SECURITY.length())).get(0))
-        : List.of(variable);
   }
 
   /** Returns the values of options by their names with dots. */

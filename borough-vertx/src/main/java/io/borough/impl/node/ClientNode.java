@@ -150,6 +150,7 @@ public final class ClientNode extends AbstractNode {
     private volatile RingFollower follower;
     private final VertxCheck vertxCheck = new VertxCheck();
     private volatile boolean usesBus;
+    private volatile NodeCertificates certificates; // null on the event bus, and without
 
     @Override
     public Future<Void> start() {
@@ -164,10 +165,15 @@ public final class ClientNode extends AbstractNode {
           .onFailure(cause -> closers.startFailed())
           .recover(cause -> Future.failedFuture(cause instanceof TimeoutException
               ? ErrorCode.NO_RING.failure("no data node of cluster " + options.getClusterName() + " answered within "
-                  + options.getStartTimeoutMs() + " ms" + absent()
+                  + options.getStartTimeoutMs() + " ms" + absent() + refusedCertificates()
                   + (usesBus ? "; this client uses the event bus, and needs the same transport as the nodes" : "")
                   + vertxCheck.facts().faults("this client").stream().map(". "::concat).collect(Collectors.joining()))
               : closeHook == null ? Failures.of(cause) : closeHook.failure(cause)));
+    }
+
+    private String refusedCertificates() {
+      return certificates == null || certificates.refusals() == 0 ? "" : "; this client has refused the certificate of"
+          + " a node, and its log says why. Certificates of your own authority need security.nodeNames";
     }
 
     private String absent() {
@@ -209,8 +215,7 @@ public final class ClientNode extends AbstractNode {
         return Future.succeededFuture(new BusCarrier(vertx, options.getClusterName()));
       }
       return vertx.executeBlocking(() -> {
-        NodeCertificates certificates =
-            NodeCertificates.open(new BoroughOptions(options).setSecurity(transport.clientSecurity()));
+        certificates = NodeCertificates.open(new BoroughOptions(options).setSecurity(transport.clientSecurity()));
         if (certificates != null) {
           closers.add(() -> {
             certificates.close();

@@ -2,6 +2,7 @@ package io.borough.impl.node;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.options.DeletedOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -44,8 +45,9 @@ record ConfiguredHandler(String place, String main, DeploymentOptions options) {
     }
     for (Map.Entry<String, Object> field : fields) {
       if (!field.getKey().equals(MAIN) && !isRead(field)) {
-        throw ErrorCode.INVALID_OPTION.failure(place + "." + field.getKey()
-            + ": Vert.x's DeploymentOptions have no such option, or do not take this value for it");
+        throw ErrorCode.INVALID_OPTION.failure(place + "." + field.getKey() + ": "
+            + DeletedOptions.stepOf(field.getKey())
+                .orElse("Vert.x's DeploymentOptions have no such option, or do not take this value for it"));
       }
     }
     DeploymentOptions options = new DeploymentOptions(fields);

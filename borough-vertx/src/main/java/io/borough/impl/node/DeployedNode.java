@@ -4,7 +4,6 @@ import io.borough.Borough;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.error.Failures;
-import io.borough.impl.log.EscapingLog;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -17,25 +16,18 @@ import java.util.function.Function;
 
 /** Does the work of one instance of a {@link io.borough.BoroughVerticle}. Thread: any. */
 public final class DeployedNode {
-  private static final EscapingLog LOG = new EscapingLog(DeployedNode.class);
   private static final Unstarted<DeployedNode> EXPECTED = new Unstarted<>();
 
   private final BoroughOptions options; // null for those of the configuration
-  private final boolean needsSection;
   private volatile Start last; // null before the start
 
-  private DeployedNode(BoroughOptions options, boolean needsSection) {
+  private DeployedNode(BoroughOptions options) {
     this.options = options;
-    this.needsSection = needsSection;
   }
 
-  /**
-   * Creates the node of a verticle. Handlers that start before that verticle, on other threads, wait for it.
-   *
-   * @param needsSection whether the verticle's configuration must have the node's object
-   */
-  public static DeployedNode expect(BoroughOptions options, boolean needsSection) {
-    DeployedNode node = new DeployedNode(options, needsSection);
+  /** Creates the node of a verticle. Handlers that start before that verticle, on other threads, wait for it. */
+  public static DeployedNode expect(BoroughOptions options) {
+    DeployedNode node = new DeployedNode(options);
     EXPECTED.add(node);
     return node;
   }
@@ -62,17 +54,10 @@ public final class DeployedNode {
   }
 
   private BoroughOptions optionsOf(JsonObject config) {
-    if (needsSection) {
-      ApplicationConfig.requireSection(config);
-    }
     if (options == null) {
       return ApplicationConfig.read(config);
     }
-    if (ApplicationConfig.hasSection(config)) {
-      LOG.warn("The BoroughVerticle has options from its constructor, and does not read those of its configuration");
-    }
-    ApplicationConfig.keysThatDifferFrom(options, config).forEach(key ->
-        LOG.warn(key + ": is not read, because the BoroughVerticle has options from its constructor"));
+    ApplicationConfig.requireAgreement(options, config);
     return options;
   }
 

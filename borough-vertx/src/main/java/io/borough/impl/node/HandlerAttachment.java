@@ -90,15 +90,15 @@ public final class HandlerAttachment {
     attached = context;
     WITH_OWN_INIT.remove(this);
     String served = patternIn(context);
-    if (served == null) { // programs of earlier releases deploy such a verticle, and must start
-      LOG.warn(name() + " serves nothing, because it has no pattern. Pass one to the constructor of RequestVerticle,"
-          + " or set " + PATTERN_KEY + " in its configuration, or deploy it by Borough.deploy");
-    } else {
-      boolean isNodeExpected = DeployedNode.isExpected(); // read first: a node that ends this is there already
-      Future<Void> found = DeployedHandlers.of(context.owner()).add(served, handler, context);
-      serving = found.isComplete() ? found
-          : awaitNode(context, found, isNodeExpected).onFailure(cause -> giveUp(context, cause));
+    if (served == null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(name() + " would serve nothing, because it has no pattern. Pass one to"
+          + " the constructor of RequestVerticle, or set " + PATTERN_KEY + " in its configuration, or deploy it by"
+          + " Borough.deploy");
     }
+    boolean isNodeExpected = DeployedNode.isExpected(); // read first: a node that ends this is there already
+    Future<Void> found = DeployedHandlers.of(context.owner()).add(served, handler, context);
+    serving = found.isComplete() ? found
+        : awaitNode(context, found, isNodeExpected).onFailure(cause -> giveUp(context, cause));
     return serving;
   }
 

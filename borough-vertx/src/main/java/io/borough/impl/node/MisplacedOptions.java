@@ -1,5 +1,8 @@
 package io.borough.impl.node;
 
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.options.DeletedOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,34 +10,55 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Finds the keys that the node does not read, although they are named as its own. Such a key may be the application's,
- * so the result is only warnings. They have no value, because that may be a secret. Thread: any.
- */
+/** Finds the keys of a configuration that the node does not read, although they are named as its own. Thread: any. */
 final class MisplacedOptions {
-  static final List<String> OFTEN_THE_APPLICATIONS = List.of("host", "port");
   private static final String SECTION = ApplicationConfig.SECTION + ".";
   private static final int MAX_DEPTH = 8;
 
   private final Set<String> options;
-  private final Set<String> given;
-  private final List<String> warnings = new ArrayList<>();
+  private final List<Key> found = new ArrayList<>();
 
-  private MisplacedOptions(Set<String> options, Set<String> given) {
+  /**
+   * A key outside the node's object. No message has its value, which may be a secret.
+   *
+   * @param options those that it may stand for
+   */
+  record Key(String path, Object value, List<String> options) {
+    /** Most applications have a host and a port, and a node without them binds only the loopback address. */
+    boolean isOftenTheApplications() {
+      return options.equals(List.of("host")) || options.equals(List.of("port"));
+    }
+
+    /** Returns whether the key is within an object that is no group of options, such as {@code bus}. */
+    boolean isInOtherObject() {
+      return path.contains(".") && !ApplicationConfig.isOption(path.substring(0, path.indexOf('.')));
+    }
+
+    String advice() {
+      return path + ": stands outside the object \"" + ApplicationConfig.SECTION + "\" of the configuration. If it is"
+          + " meant for the node, move it to "
+          + options.stream().map(option -> SECTION + option).collect(Collectors.joining(" or "));
+    }
+
+    BoroughException refusal() {
+      return ErrorCode.INVALID_OPTION.failure(advice() + "; otherwise rename it");
+    }
+  }
+
+  private MisplacedOptions(Set<String> options) {
     this.options = options;
-    this.given = given;
   }
 
   /**
-   * Returns a warning for each such key of a configuration.
+   * Returns each such key of a configuration.
    *
    * @param options the names of all options, with dots
-   * @param given those of them that the configuration gives the node
+   * @throws BoroughException {@code INVALID_OPTION} for a key that can only be a slip
    */
-  static List<String> in(JsonObject config, Set<String> options, Set<String> given) {
-    MisplacedOptions search = new MisplacedOptions(options, given);
+  static List<Key> in(JsonObject config, Set<String> options) {
+    MisplacedOptions search = new MisplacedOptions(options);
     search.visit("", config.getMap(), 0);
-    return search.warnings;
+    return search.found;
   }
 
   /** Reads the maps themselves, because those of an application may have keys and values that JSON has not. */
@@ -49,7 +73,7 @@ final class MisplacedOptions {
       } else if (path.startsWith(SECTION)) {
         checkInside(path, value);
       } else if (value != null) {
-        checkOutside(path);
+        checkOutside(path, value);
       }
     });
   }
@@ -57,19 +81,18 @@ final class MisplacedOptions {
   /** The options themselves refuse an unknown key that has a value. */
   private void checkInside(String path, Object value) {
     if ((value == null || value instanceof Map) && !ApplicationConfig.isOption(path.substring(SECTION.length()))) {
-      warnings.add(path + ": there is no such option, and the node does not use it");
+      throw ErrorCode.INVALID_OPTION.failure(DeletedOptions.refusalOf(path.substring(SECTION.length())));
     }
   }
 
-  private void checkOutside(String path) {
+  private void checkOutside(String path, Object value) {
     if (path.matches("handler(\\..*)?|Handlers?")) {
-      warnings.add(path + ": is not read. The verticles that the node deploys are the array \"handlers\"");
-    } else if (!OFTEN_THE_APPLICATIONS.contains(path) || !given.contains(path)) {
-      String places = placesOf(path).stream().map(option -> SECTION + option).collect(Collectors.joining(" or "));
-      if (!places.isEmpty()) {
-        warnings.add(path + ": stands outside the object \"" + ApplicationConfig.SECTION + "\" of the configuration, so"
-            + " the node does not use it. If it is meant for the node, move it to " + places);
-      }
+      throw ErrorCode.INVALID_OPTION.failure(path + ": is not read. The verticles that the node deploys are the array"
+          + " \"handlers\". Rename the key");
+    }
+    List<String> places = placesOf(path);
+    if (!places.isEmpty()) {
+      found.add(new Key(path, value, places));
     }
   }
 

@@ -60,7 +60,9 @@ public final class UnusedOptions {
           .because("a CLIENT has no replicas, handlers, gateway or backups. Set that on every data node"));
     } else {
       if (options.getHttpPort() < 0) {
-        lines.add(among(set, OF_GATEWAY).because("a node without httpPort has no gateway"));
+        boolean limitsCertificates = !options.getSecurity().getCertPath().isEmpty(); // by the lines of tokensPath
+        lines.add(among(set, (limitsCertificates ? "(?!security.tokensPath)" : "") + OF_GATEWAY)
+            .because("a node without httpPort has no gateway"));
       } else if (options.getSecurity().getJwtKeys().isEmpty()) {
         lines.add(among(set, "security.jwt.*").because("security.jwtKeys names no keys"));
       }

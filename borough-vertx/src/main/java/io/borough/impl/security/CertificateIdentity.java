@@ -26,16 +26,24 @@ import javax.naming.ldap.Rdn;
  * @param isNode whether the holder may be a data node; otherwise it is a client
  * @param name the name in the URI; without one, the DNS name or common name that matched, or the first; may be empty
  * @param hosts the DNS names and IP addresses at which the holder may be
+ * @param lineNames the names by which the tokens file can mean it: a client's name in the URI; without a URI, all DNS
+ *     names and common names
  */
-public record CertificateIdentity(boolean isNode, String name, List<String> hosts) {
+public record CertificateIdentity(boolean isNode, String name, List<String> hosts, List<String> lineNames) {
   private static final String SCHEME = "borough";
   private static final int DNS_NAME = 2; // kinds of subject alternative names, by RFC 5280
   private static final int URI_NAME = 6;
   private static final int IP_ADDRESS = 7;
 
-  /** Copies the list. */
+  /** Copies the lists. */
   public CertificateIdentity {
     hosts = List.copyOf(hosts);
+    lineNames = List.copyOf(lineNames);
+  }
+
+  /** Creates the identity that a URI gives. */
+  public CertificateIdentity(boolean isNode, String name, List<String> hosts) {
+    this(isNode, name, hosts, isNode ? List.of() : List.of(name));
   }
 
   /**
@@ -70,10 +78,10 @@ public record CertificateIdentity(boolean isNode, String name, List<String> host
     }
     for (String name : plainNames) {
       if (nodeNames.stream().anyMatch(pattern -> matches(pattern, name))) {
-        return new CertificateIdentity(true, name, hosts);
+        return new CertificateIdentity(true, name, hosts, plainNames);
       }
     }
-    return new CertificateIdentity(false, plainNames.get(0), hosts);
+    return new CertificateIdentity(false, plainNames.get(0), hosts, plainNames);
   }
 
   /** Returns the URI that says who a certificate's holder is. */

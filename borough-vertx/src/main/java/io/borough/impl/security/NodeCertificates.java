@@ -39,6 +39,7 @@ public final class NodeCertificates implements AutoCloseable {
 
   private final String clusterName;
   private final SecurityOptions security;
+  private final CertificateLimits limits;
   private final boolean ofNode;
   private final AtomicLong refusals = new AtomicLong();
   private final AtomicLong failedReloads = new AtomicLong();
@@ -53,7 +54,8 @@ public final class NodeCertificates implements AutoCloseable {
   private record State(CertificateFiles files, CertificateFiles.Usable now, X509ExtendedKeyManager keysBefore,
       long generation) {}
 
-  private NodeCertificates(BoroughOptions options) {
+  private NodeCertificates(BoroughOptions options, CertificateLimits limits) {
+    this.limits = limits;
     this.clusterName = options.getClusterName();
     this.security = new SecurityOptions(options.getSecurity());
     this.ofNode = options.getRole() == Role.DATA;
@@ -67,6 +69,9 @@ public final class NodeCertificates implements AutoCloseable {
       return thread;
     });
     watcher.scheduleWithFixedDelay(this::reload, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+    if (limits != CertificateLimits.NONE) {
+      watcher.scheduleWithFixedDelay(limits::reload, 1, 1, TimeUnit.SECONDS);
+    }
   }
 
   /**
@@ -77,7 +82,12 @@ public final class NodeCertificates implements AutoCloseable {
    *     with the same files would refuse this one; the message begins with the option
    */
   public static NodeCertificates open(BoroughOptions options) {
-    return options.getSecurity().getCertPath().isEmpty() ? null : new NodeCertificates(options);
+    return open(options, CertificateLimits.NONE);
+  }
+
+  /** Does the same for a node whose ports refuse some certificates, and keeps those limits up to date. */
+  public static NodeCertificates open(BoroughOptions options, CertificateLimits limits) {
+    return options.getSecurity().getCertPath().isEmpty() ? null : new NodeCertificates(options, limits);
   }
 
   /**
@@ -116,11 +126,19 @@ public final class NodeCertificates implements AutoCloseable {
 
   private CertificateFiles.Usable check(CertificateFiles files, long generation) {
     CertificateFiles.Usable usable = files.check(generation);
-    String why = "it is a client's, and a node with role DATA needs one of a node: see security.nodeNames";
+    if (!ofNode) {
+      return usable;
+    }
+    String why;
     try {
-      if (!ofNode || identify(usable.own()).isNode()) {
+      CertificateIdentity own = identify(usable.own());
+      if (own.isNode()) {
+        limits.check(own);
         return usable;
       }
+      why = "the certificate of " + own.name() + " is a client's, and a node with role DATA needs one of a node. If"
+          + " your own authority has issued it for a node, set security.nodeNames on every node and client to patterns"
+          + " that match the names of all nodes, and of nobody else";
     } catch (CertificateException e) {
       why = e.getMessage();
     }
@@ -153,7 +171,7 @@ public final class NodeCertificates implements AutoCloseable {
    * @param nodesOnly whether certificates of clients are refused
    */
   public X509ExtendedTrustManager trustManager(boolean nodesOnly) {
-    return new PeerTrust(() -> state.now().trust(), clusterName, security, nodesOnly, refusals);
+    return new PeerTrust(() -> state.now().trust(), clusterName, security, limits, nodesOnly, refusals);
   }
 
   /**
@@ -167,6 +185,26 @@ public final class NodeCertificates implements AutoCloseable {
     } catch (CertificateException e) {
       throw new SSLPeerUnverifiedException(e.getMessage());
     }
+  }
+
+  /**
+   * Returns the same for a connection to a port of nodes.
+   *
+   * @throws SSLPeerUnverifiedException also when the certificate may use only the gateway
+   */
+  public CertificateIdentity admit(SSLSession session) throws SSLPeerUnverifiedException {
+    CertificateIdentity holder = identify(session);
+    try {
+      limits.check(holder);
+    } catch (CertificateException e) {
+      throw new SSLPeerUnverifiedException(e.getMessage());
+    }
+    return holder;
+  }
+
+  /** Returns a number that changes when {@link #admit} may refuse a connection that it has admitted. */
+  public long limitsVersion() {
+    return limits.version();
   }
 
   private CertificateIdentity identify(X509Certificate certificate) throws CertificateException {

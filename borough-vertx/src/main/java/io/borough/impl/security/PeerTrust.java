@@ -29,6 +29,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
   private final Supplier<X509ExtendedTrustManager> signers;
   private final String clusterName;
   private final SecurityOptions security;
+  private final CertificateLimits limits;
   private final boolean nodesOnly;
   private final AtomicLong refusals;
   private final LogLimiter limiter = new LogLimiter(MAX_LOGGED, Duration.ofMinutes(1));
@@ -37,14 +38,15 @@ final class PeerTrust extends X509ExtendedTrustManager {
    * Creates a trust manager.
    *
    * @param signers the trust manager of the trusted certificates as they are now
-   * @param nodesOnly whether clients are refused
+   * @param nodesOnly whether clients, and nodes that the limits name, are refused
    * @param refusals counts what is refused
    */
   PeerTrust(Supplier<X509ExtendedTrustManager> signers, String clusterName, SecurityOptions security,
-      boolean nodesOnly, AtomicLong refusals) {
+      CertificateLimits limits, boolean nodesOnly, AtomicLong refusals) {
     this.signers = signers;
     this.clusterName = clusterName;
     this.security = security;
+    this.limits = limits;
     this.nodesOnly = nodesOnly;
     this.refusals = refusals;
   }
@@ -64,7 +66,10 @@ final class PeerTrust extends X509ExtendedTrustManager {
       signature.run(signers.get());
       CertificateIdentity identity = CertificateIdentity.of(chain[0], clusterName, security.getNodeNames());
       if (nodesOnly && !identity.isNode()) {
-        throw new CertificateException("it is a client's, and only nodes may connect here");
+        throw new CertificateException("it is a client's, and only nodes may connect here. If it is a node's, see"
+            + " security.nodeNames");
+      } else if (nodesOnly) {
+        limits.check(identity);
       }
     } catch (CertificateException e) {
       refusals.incrementAndGet();

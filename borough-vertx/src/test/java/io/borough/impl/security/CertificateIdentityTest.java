@@ -51,7 +51,7 @@ class CertificateIdentityTest {
         .isEqualTo(new CertificateIdentity(true, "node-1", List.of("127.0.0.1")));
   }
 
-  /** Otherwise a certificate for a client would be a node's as long as nobody has set security.nodeNames. */
+  /** Otherwise a wide pattern of security.nodeNames would make a certificate for a client a node's. */
   @Test
   void theUriCountsMoreThanNodeNames() throws Exception {
     assertThat(CertificateIdentity.of(client, "c", ALL))

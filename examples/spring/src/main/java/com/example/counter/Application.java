@@ -8,6 +8,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Serves replicated counters over HTTP. */
 @SpringBootApplication
@@ -19,7 +20,8 @@ public class Application {
   // snippet: spring-beans
   @Bean
   @ConfigurationProperties(prefix = "borough", ignoreUnknownFields = false)
-  BoroughOptions boroughOptions() {
+  BoroughOptions boroughOptions(ConfigurableEnvironment environment) {
+    StrayOptions.refuse(environment);
     return new BoroughOptions();
   }
 

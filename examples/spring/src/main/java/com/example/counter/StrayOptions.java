@@ -5,30 +5,39 @@ import io.vertx.core.json.JsonObject;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
-import org.springframework.stereotype.Component;
 
-/** Warns of the options that Spring skips: those without the prefix, and unknown variables and system properties. */
-@Component
-class StrayOptions {
-  private static final Logger LOG = LoggerFactory.getLogger(StrayOptions.class);
+/** Refuses the options that Spring would skip: those without the prefix, unknown ones, and empty protections. */
+final class StrayOptions {
   private static final String PREFIX = "borough";
+
+  /** What Kubernetes sets for a service named borough, and the variables of the command that ask a gateway. */
+  private static final String OF_OTHERS =
+      "\\w+_(SERVICE_\\w+|PORT_[0-9]+_\\w+)|BOROUGH_(URL|CA|CERT|KEY|TIMEOUT_MS|DEBUG)";
 
   private final Set<String> options = new HashSet<>();
   private final Set<String> withoutGroup = new HashSet<>();
 
-  StrayOptions(ConfigurableEnvironment environment) {
+  private StrayOptions() {
     new BoroughOptions().toJson().forEach(option -> add(option.getKey(), option.getValue()));
     options.add(plain("quietLibraries")); // a system property that the node reads itself
+  }
+
+  /** Throws an {@link IllegalArgumentException} that names the first slip, and not its value. */
+  static void refuse(ConfigurableEnvironment environment) {
+    StrayOptions stray = new StrayOptions();
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source instanceof EnumerablePropertySource<?> named) {
+        boolean isVariable = source.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
         for (String name : named.getPropertyNames()) {
-          check(name, source.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME));
+          String value = String.valueOf(named.getProperty(name));
+          if (!isVariable || !name.matches(OF_OTHERS) && !value.startsWith("tcp://")) {
+            stray.check(name, () -> environment.resolvePlaceholders(value), isVariable);
+          }
         }
       }
     }
@@ -43,15 +52,18 @@ class StrayOptions {
     }
   }
 
-  private void check(String name, boolean isVariable) {
+  private void check(String name, Supplier<String> value, boolean isVariable) {
     String plain = plain(name);
     if (plain.startsWith(PREFIX)) {
       if (!options.contains(plain.substring(PREFIX.length()))) {
-        LOG.warn("{}: there is no such option, and the node does not use it", name);
+        new BoroughOptions(JsonObject.of(name, true)); // throws, and says whether the option is unknown or was deleted
+      } else if (plain.startsWith(PREFIX + "security") && value.get().matches("\\s*|\\$\\{.*")) {
+        throw new IllegalArgumentException(name + ": is empty or not replaced. Give it a value, or leave it out");
       }
     } else if (!isVariable && (options.contains(plain) || withoutGroup.contains(plain) || name.contains(".borough.")
         && options.contains(plain.substring(plain.indexOf(PREFIX) + PREFIX.length())))) {
-      LOG.warn("{}: does not begin with \"{}.\", so the node does not use it", name, PREFIX);
+      throw new IllegalArgumentException(name + ": does not begin with \"" + PREFIX + ".\". Add that if it is meant for"
+          + " the node; otherwise rename it");
     }
   }
 

@@ -2,7 +2,6 @@ package io.borough.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.ConfiguredBoroughVerticle;
 import io.borough.testing.ProcessTest;
 import io.vertx.core.json.JsonObject;
 import io.vertx.launcher.application.VertxApplication;
@@ -21,10 +20,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A slip in a configuration does not start another node than was meant without a word. */
+/** A slip in a configuration does not start another node than was meant. */
 @ProcessTest
 class ConfigurationSlipsTest {
   private static final String STARTER = "com.example.counter.Main";
+  private static final String LIBRARY = "io.borough.ConfiguredBoroughVerticle";
 
   @TempDir
   private static Path classes;
@@ -38,12 +38,23 @@ class ConfigurationSlipsTest {
   }
 
   @Test
-  void theLibraryNamesEachMisplacedOptionAndStarts() throws IOException {
-    String log = start(ConfiguredBoroughVerticle.class.getName(), "{'borough': {'shards': 1}, 'handler': [],"
-        + " 'security': {'httpToken': 's3cret'}, 'fsync': false, 'redundancy': 0, 'db': {'port': 1}}", Map.of());
+  void anOptionBesideTheObjectEndsTheStart() throws IOException {
+    assertThat(refusal(LIBRARY, "{'borough': {'dataDir': 'data'}, 'security': {'httpToken': 's3cret'}}", Map.of()))
+        .contains("security.httpToken: stands outside").doesNotContain("s3cret");
+  }
 
-    assertThat(log).contains("security.httpToken: stands", "borough.raft.fsync", "redundancy: stands", "handler: ")
-        .doesNotContain("s3cret", "db.port");
+  @ParameterizedTest
+  @ValueSource(strings = {STARTER, LIBRARY, "io.borough.examples.embedding.MainVerticle"})
+  void aKeyThatStandsTwiceInTheFileEndsTheStart(String main) throws IOException {
+    assertThat(refusal(main, "{'borough': {'dataDir': 'data', 'security': {'httpToken': 's3cret'},"
+        + " 'security': {'httpTls': true}}}", Map.of()))
+        .contains("borough.security: is given twice").doesNotContain("s3cret");
+  }
+
+  @Test
+  void aMisspeltSystemPropertyEndsTheStart() throws IOException {
+    assertThat(refusal(STARTER, "{'borough': {'dataDir': 'data'}}",
+        Map.of("JAVA_TOOL_OPTIONS", "-Dborough.httpToken=a"))).contains("httpToken: there is no such option");
   }
 
   @ParameterizedTest
@@ -70,13 +81,18 @@ class ConfigurationSlipsTest {
     JsonObject config = JsonObject.of("http.port", 0, "borough", JsonObject.of("dataDir", "data", "shards", 1))
         .mergeIn(new JsonObject(slip.replace('\'', '"')), true);
 
-    Process launcher = launch(STARTER, config.encode(), Map.of());
+    assertThat(refusal(STARTER, config.encode(), Map.of())).contains("unknown keys [" + key + "]");
+  }
+
+  /** Returns the log of a launcher that has ended before it created the folder "data". */
+  private String refusal(String main, String config, Map<String, String> variables) throws IOException {
+    Process launcher = launch(main, config, variables);
     try {
       Awaitility.await().atMost(Duration.ofSeconds(90))
           .until(() -> !launcher.isAlive() || Files.exists(folder.resolve("data")));
       assertThat(folder.resolve("data")).doesNotExist();
       assertThat(launcher.exitValue()).isNotZero();
-      assertThat(folder.resolve("log")).content().contains("unknown keys [" + key + "]");
+      return Files.readString(folder.resolve("log"));
     } finally {
       launcher.destroyForcibly().onExit().join();
     }
@@ -84,13 +100,13 @@ class ConfigurationSlipsTest {
 
   /** Starts the starter's main class, or Vert.x's launcher with a main verticle. */
   private Process launch(String main, String config, Map<String, String> variables) throws IOException {
-    Files.writeString(folder.resolve("node.json"), config.replace('\'', '"'));
+    Files.writeString(folder.resolve("my node.json"), config.replace('\'', '"'));
     ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dvertx.disableDnsResolver=true", "-Dhttp.port=0",
         "-Dorg.slf4j.simpleLogger.log.io.vertx.launcher=info",
         "-cp", classes + File.pathSeparator + MainVerticleTest.classPath());
     command.command().addAll(main.equals(STARTER) ? List.of(main) : List.of(VertxApplication.class.getName(), main));
-    command.command().addAll(List.of("--conf", "node.json"));
+    command.command().addAll(List.of("--conf", "my node.json"));
     command.environment().putAll(variables);
     return command.directory(folder.toFile()).redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile())
         .start();

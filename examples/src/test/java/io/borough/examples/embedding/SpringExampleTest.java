@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Builds examples/spring, which is no module of this build, and runs its repackaged jar. Needs {@code mvn}. */
 @ProcessTest
@@ -108,17 +110,21 @@ class SpringExampleTest {
   void aMisspeltOptionEndsTheStart() throws Exception {
     start("--borough.raft.fsinc=true");
 
-    assertThat(awaitEnd()).contains("borough.raft.fsinc", "unbound");
+    assertThat(awaitEnd()).contains("borough.raft.fsinc: there is no such option");
     assertThat(process.exitValue()).isEqualTo(1);
   }
 
-  @Test
-  void anOptionWithoutThePrefixIsNamed() throws Exception {
-    start("--security.tokens-path=tokens");
-    awaitReady();
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      --security.tokens-path=tokens                 | security.tokens-path: does not begin with
+      --borough.security.http-token=${NO_SECRET:}   | borough.security.http-token: is empty
+      --borough.rehearse-migrations=true            | was deleted
+      """)
+  void anOptionThatSpringWouldSkipEndsTheStart(String argument, String words) throws Exception {
+    start(argument);
 
-    assertThat(folder.resolve("log")).content().containsOnlyOnce("the node does not use it")
-        .contains("security.tokens-path: does not begin with");
+    assertThat(awaitEnd()).contains(words);
+    assertThat(folder.resolve("data")).doesNotExist();
   }
 
   private void awaitLargest(String amounts) {

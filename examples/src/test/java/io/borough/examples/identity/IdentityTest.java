@@ -98,7 +98,7 @@ class IdentityTest {
     Files.writeString(folder.resolve("keys"), JsonObject.of("keys",
         JsonArray.of(JsonObject.of("kty", "oct", "alg", "HS256", "k", BASE64.encodeToString(KEY)))).encode());
     options.setHttpPort(0).getSecurity().setTokensPath(folder.resolve("tokens").toString())
-        .setJwtKeys(folder.resolve("keys").toString());
+        .setJwtKeys(folder.resolve("keys").toString()).setJwtIssuer("provider");
   }
 
   @Deploy
@@ -471,7 +471,7 @@ class IdentityTest {
 
   private static JsonObject claims(String subject) {
     JsonObject claims = JsonObject.of("aud", "borough", "exp", Instant.now().plusSeconds(3_600).getEpochSecond(),
-        "borough", JsonObject.of("roles", JsonArray.of("caller")));
+        "iss", "provider", "borough", JsonObject.of("roles", JsonArray.of("caller")));
     return subject == null ? claims : claims.put("sub", subject);
   }
 

@@ -52,7 +52,7 @@ final class SenderCertificate {
       return "it names a sender whose address is not known here, as is normal while a node starts or joins";
     }
     try {
-      CertificateIdentity identity = certificates.identify(session);
+      CertificateIdentity identity = certificates.admit(session);
       if (identity.isNode() && identity.names(address.getHostString())) {
         accepted = header.getRequestorId();
         return null;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.borough.Borough;
 import io.borough.impl.node.JvmModules;
+import io.borough.impl.options.DeletedOptions;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.cli.data.EntryCommands;
 import io.borough.verticles.cli.data.ExportCommands;
@@ -51,12 +52,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The {@code borough} command: {@code borough node} runs a node, the other subcommands are HTTP clients of a node.
@@ -194,7 +197,13 @@ public final class BoroughCommand implements Supplier<Console> {
           List<CommandLine> named = parsed.asCommandLineList();
           CommandSpec last = named.get(named.size() - 1).getCommandSpec();
           String name = last.qualifiedName();
-          environment.unknown(command).forEach(
+          List<String> unknown = environment.unknown(command);
+          if (last.userObject() instanceof NodeCommand && !unknown.isEmpty() && !asksForHelp(parsed)) {
+            console.failed(name, new CommandException(ExitCodes.NODE_REFUSED,
+                unknown.stream().map(DeletedOptions::refusalOf).collect(Collectors.joining("; "))));
+            return ExitCodes.NODE_REFUSED;
+          }
+          unknown.forEach(
               variable -> console.warn(name, variable + " is ignored: no option and no flag has this variable"));
           UnusedFlags.of(parsed).forEach(warning -> console.warn(name, warning));
           LiteralStars.of(last).forEach(warning -> console.warn(name, warning));
@@ -215,10 +224,20 @@ public final class BoroughCommand implements Supplier<Console> {
         .execute(arguments);
   }
 
+  private static boolean asksForHelp(ParseResult parsed) {
+    return parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested()
+        || parsed.hasSubcommand() && asksForHelp(parsed.subcommand());
+  }
+
   private static int refused(Console console, ParameterException failure) {
     CommandLine at = failure.getCommandLine();
     String name = at.getCommandSpec().qualifiedName();
     console.failed(name, failure);
+    if (failure instanceof UnmatchedArgumentException unmatched) {
+      unmatched.getUnmatched().stream().filter(argument -> argument.startsWith("--"))
+          .map(argument -> argument.split("=", 2)[0])
+          .forEach(flag -> DeletedOptions.stepOf(flag).ifPresent(step -> console.err().println(flag + ": " + step)));
+    }
     console.err().println("Try '" + name + " --help'.");
     return failureCodeOf(at.getCommandSpec());
   }

@@ -206,7 +206,7 @@ class ContainerFilesTest {
     return container.getJsonObject(probe).getJsonObject("httpGet").getString("path");
   }
 
-  /** A variable with a typing error would be ignored. */
+  /** A variable with a typing error would end the start. */
   @Test
   void everyVariableBelongsToAFlag() throws IOException {
     Set<String> known = new TreeSet<>();

@@ -56,6 +56,7 @@ public final class SocketCarrier implements Carrier {
   private NetServer server;
   private String address = "";
   private volatile int port;
+  private long limitsVersion; // by which the connections were admitted
   private Announcements.Listener announced = (bytes, sender) -> { }; // nobody listens yet
 
   /** Makes a carrier; {@link #open} opens its port. */
@@ -171,12 +172,31 @@ public final class SocketCarrier implements Carrier {
       }
       return;
     }
+    if (config.certificates() != null && config.certificates().limitsVersion() != limitsVersion
+        && refuseLimited().contains(connection)) {
+      return;
+    }
     switch (kind) {
       case SocketConnection.FRAME -> receiver.receive(packet, connection.lane(), peer.identity());
       case SocketConnection.ANNOUNCEMENT -> announced.published(packet.raw(packet.remaining()), peer.identity());
       case SocketConnection.LEAVING -> peer.leaves();
       default -> { } // ALIVE, and what later builds may add
     }
+  }
+
+  /** Closes the connections whose certificates were limited after their admission, and returns them. */
+  private List<SocketConnection> refuseLimited() {
+    limitsVersion = config.certificates().limitsVersion();
+    List<SocketConnection> refused = new ArrayList<>();
+    for (SocketConnection connection : peers.connections()) {
+      try {
+        config.certificates().admit(connection.socket().sslSession());
+      } catch (SSLPeerUnverifiedException e) {
+        refuse(connection, "its certificate is refused: " + e.getMessage());
+        refused.add(connection);
+      }
+    }
+    return refused;
   }
 
   private void met(SocketConnection connection, SocketHello hello) {
@@ -226,7 +246,7 @@ public final class SocketCarrier implements Carrier {
       throw new WireFormatException("the TLS of " + hello.busId() + " is not for " + SocketConfig.PROTOCOL);
     }
     try {
-      CertificateIdentity holder = config.certificates().identify(socket.sslSession());
+      CertificateIdentity holder = config.certificates().admit(socket.sslSession());
       if (hello.isNode() && !holder.isNode()) {
         throw new WireFormatException(
             hello.busId() + " says that it is a node, and the certificate of " + holder.name() + " is a client's");

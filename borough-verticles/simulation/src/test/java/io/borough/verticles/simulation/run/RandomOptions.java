@@ -16,11 +16,7 @@ record RandomOptions(SimulatedCluster cluster) {
     choose("electionTimeoutMs", (all, value) -> all.getRaft().setElectionTimeoutMs(value), 400, 1_000);
     choose("maxEntryCommands", (all, value) -> all.getRaft().setMaxEntryCommands(value), 1, 3, 4_096, 4_096);
     choose("maxQueuedCommands", (all, value) -> all.getRaft().setMaxQueuedCommands(value), 16, 16_384, 16_384);
-    choose("maxRequestsInFlight", (all, value) -> {
-      if (value != BoroughOptions.DEFAULT_MAX_REQUESTS_IN_FLIGHT) { // the default is no fixed bound
-        all.setMaxRequestsInFlight(value);
-      }
-    }, 64, 64, 1_024);
+    choose("maxRequestsInFlight", BoroughOptions::setMaxRequestsInFlight, 64, 64, 0);
     choose("auditMs", (all, value) -> all.getRaft().setAuditMs(value), 3_000, 30_000);
     // A replica rests for six times this between two purges, which the calm phase awaits after splits.
     choose("reclaimMs", (all, value) -> all.getRaft().setReclaimMs(value), 100, 100, 500);

@@ -3,12 +3,13 @@ package io.borough.verticles.cli.node;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.error.Failures;
+import io.borough.impl.file.SettingsJson;
 import io.borough.impl.file.TextFiles;
+import io.borough.impl.node.NodeVariables;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
 import io.borough.options.Transport;
-import io.borough.verticles.access.SettingsJson;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.EnvironmentDefaults;
@@ -186,6 +187,7 @@ public final class NodeFlags {
 
   /** Returns the node's options; a failure names the flag, the variable, or the config file and its field. */
   BoroughOptions toOptions(Console console) throws CommandException {
+    refuseEmptyProtections(console.environment());
     Map<String, String> flags = new HashMap<>(FLAGS);
     flags.putAll(SHORTCUTS);
     OptionVariables variables = new OptionVariables(new EnvironmentDefaults(console.environment()),
@@ -199,8 +201,23 @@ public final class NodeFlags {
     }
     setFlags(options);
     variables.requireIn(options, flags);
-    warnOfOpenGateway(options, console);
+    try {
+      NodeVariables.refuseTokenOfCommands(options, console.environment());
+    } catch (BoroughException e) {
+      throw startFailure(e);
+    }
     return options;
+  }
+
+  private void refuseEmptyProtections(Map<String, String> environment) throws CommandException {
+    for (String flag : List.of("--config", "--certificates", "--tokens")) {
+      String variable = EnvironmentDefaults.variableOf(flag);
+      if (isTyped(flag)) {
+        OptionVariables.refuseEmpty(flag, command.findOption(flag).getValue());
+      } else {
+        OptionVariables.refuseEmpty(variable, environment.get(variable));
+      }
+    }
   }
 
   private boolean isTyped(String flag) {
@@ -238,24 +255,6 @@ public final class NodeFlags {
     set(tokens, file -> options.getSecurity().setTokensPath(file.toString()));
     if (insecure) {
       options.getSecurity().setInsecure(true);
-    }
-  }
-
-  /** Warns of variables by which somebody may believe the gateway to be protected, when it wants no token. */
-  private void warnOfOpenGateway(BoroughOptions options, Console console) {
-    SecurityOptions security = options.getSecurity();
-    if (options.getHttpPort() < 0 || !security.getHttpToken().isEmpty() || !security.getTokensPath().isEmpty()
-        || !security.getJwtKeys().isEmpty()) {
-      return;
-    }
-    for (String variable : OptionVariables.variablesOf("security.httpToken")) {
-      if (console.environment().containsKey(variable)) {
-        console.warn(command.qualifiedName(), variable + " is empty, so the gateway asks for no token");
-      }
-    }
-    if (!console.environment().getOrDefault(Console.TOKEN_VARIABLE, "").isEmpty()) {
-      console.warn(command.qualifiedName(), Console.TOKEN_VARIABLE + " is the token that commands send. The "
-          + "gateway asks for no token; BOROUGH_HTTP_TOKEN gives it one");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.borough.verticles.cli.shell;
 
+import io.borough.impl.node.NodeVariables;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -88,7 +89,7 @@ public record EnvironmentDefaults(Map<String, String> environment) implements ID
 
   /** Returns the variables that seem to be meant for Borough, but belong to no option and no flag of any command. */
   public List<String> unknown(CommandLine root) {
-    Set<String> known = new HashSet<>(List.of(Console.DEBUG, Console.TOKEN_VARIABLE));
+    Set<String> known = new HashSet<>(NodeVariables.OF_COMMANDS);
     addVariablesOfFlags(root, known);
     return environment.keySet().stream()
         .filter(name -> name.regionMatches(true, 0, PREFIX, 0, PREFIX.length()) && !known.contains(name))

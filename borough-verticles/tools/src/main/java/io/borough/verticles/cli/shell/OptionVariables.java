@@ -2,7 +2,8 @@ package io.borough.verticles.cli.shell;
 
 import static io.borough.impl.node.ApplicationConfig.flatten;
 
-import io.borough.impl.node.ApplicationConfig;
+import io.borough.error.RejectedException;
+import io.borough.impl.node.NodeVariables;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.AccessRole;
 import io.vertx.core.json.JsonArray;
@@ -34,6 +35,9 @@ public final class OptionVariables {
       throws CommandException {
     for (String option : DEFAULTS.keySet()) {
       for (String variable : variablesOf(option)) {
+        if (NodeVariables.protects(option) && !isLeftToFlag.test(option, variable)) {
+          refuseEmpty(variable, environment.environment().get(variable));
+        }
         String text = environment.valueOf(variable);
         if (text != null && !text.isBlank() && !isLeftToFlag.test(option, variable) && !isRoleOfToken(option, text)) {
           Setting setting = new Setting(variable, read(variable, option, text));
@@ -46,6 +50,15 @@ public final class OptionVariables {
     }
   }
 
+  /** Refuses the empty value of a variable or a flag that would protect the node. */
+  public static void refuseEmpty(String name, Object value) throws CommandException {
+    try {
+      NodeVariables.refuseEmpty(name, value);
+    } catch (RejectedException e) {
+      throw new CommandException(ExitCodes.NODE_REFUSED, e.getMessage(), e);
+    }
+  }
+
   /** Returns whether a variable is that of an option. */
   static boolean exists(String variable) {
     return DEFAULTS.keySet().stream().anyMatch(option -> variablesOf(option).contains(variable));
@@ -53,7 +66,7 @@ public final class OptionVariables {
 
   /** Returns the variables of an option, whose name has a dot when it is nested. */
   public static List<String> variablesOf(String option) {
-    return ApplicationConfig.variablesOf(option);
+    return NodeVariables.of(option);
   }
 
   /** {@code BOROUGH_ROLE} is also the variable of {@code borough token new --role}. */
@@ -77,9 +90,6 @@ public final class OptionVariables {
   /** Returns a copy of options in which the variables have replaced the values. */
   public BoroughOptions over(BoroughOptions options) {
     Map<String, Object> values = flatten(options.toJson());
-    if (!options.hasMaxRequestsInFlight()) {
-      values.remove("maxRequestsInFlight"); // a given number is a fixed bound, and the default is none
-    }
     settings.forEach((option, setting) -> values.put(option, setting.value()));
     return new BoroughOptions(new JsonObject(values));
   }

@@ -116,7 +116,6 @@ class NodeCommandTest {
     run();
 
     assertThat(options.toJson()).isEqualTo(new BoroughOptions().toJson());
-    assertThat(options.hasMaxRequestsInFlight()).as("whether the default has become a fixed bound").isFalse();
   }
 
   /** Where containers are described, an environment is easier to fill in than a command line. */

@@ -108,7 +108,6 @@ class NodeSettingsTest {
 
     assertThat(run()).isEmpty();
     assertThat(options.toJson()).isEqualTo(new BoroughOptions(expected).toJson());
-    assertThat(options.hasMaxRequestsInFlight()).isTrue();
   }
 
   private void changeEveryOption(String prefix, JsonObject json) {
@@ -174,6 +173,7 @@ class NodeSettingsTest {
       TOKENS=${NOT_SET}                       | BOROUGH_TOKENS: ${NOT_SET} is not set
       DATA_DIR=${HOME}/d                      | ${HOME} is not replaced
       CERTIFICATES=~/a                        | begins with ~
+      YIELDING_UPLOADS=true                   | was deleted
       ROLE=client                             | a CLIENT node serves nothing
       """)
   void variablesThatCannotBeUsedAreNamed(String variables, String message) {
@@ -210,21 +210,45 @@ class NodeSettingsTest {
   }
 
   @Test
-  void anUnknownVariableGetsAWarningWithoutItsValue() {
+  void anUnknownVariableIsRefusedWithoutItsValue() {
     environment.putAll(Map.of("BOROUGH_HTTP_TOKN", "s3cret", "borough_zone", "z", "OTHER", "x"));
 
-    assertThat(run()).contains("warning: BOROUGH_HTTP_TOKN", "warning: borough_zone").doesNotContain("s3cret")
-        .hasLineCount(2);
-    assertThat(options).isNotNull();
+    assertThat(run()).contains("BOROUGH_HTTP_TOKN", "borough_zone").doesNotContain("s3cret", "OTHER").hasLineCount(1);
+    assertThat(options).isNull();
   }
 
   @ParameterizedTest
-  @CsvSource({"BOROUGH_HTTP_TOKEN, ''", "BOROUGH_TOKEN, s3cret"})
-  void aVariableThatSeemsToProtectAnOpenGatewayGetsAWarning(String variable, String value) {
-    environment.put(variable, value);
+  @ValueSource(strings = {"HTTP_TOKEN", "SECURITY_HTTP_TOKEN", "TOKENS", "TOKENS_PATH", "JWT_KEYS", "JWT_AUDIENCE",
+      "CERTIFICATES", "CERT_PATH", "CONFIG"})
+  void anEmptyVariableThatWouldProtectTheNodeIsRefused(String name) {
+    for (String value : List.of("", " \n")) {
+      environment.put("BOROUGH_" + name, value);
 
-    assertThat(run("--http-port", "0")).contains("warning: " + variable).doesNotContain("s3cret").hasLineCount(1);
+      assertThat(run("--http-port", "0")).contains("BOROUGH_" + name + ": is empty");
+      assertThat(options).isNull();
+    }
+  }
+
+  @Test
+  void anEmptyFlagOfTheTokensIsRefused() {
+    assertThat(run("--http-port", "0", "--tokens", "")).contains("--tokens", "is empty");
+    assertThat(options).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"BOROUGH_TOKEN", "BOROUGH_TOKEN_FILE"})
+  void theTokenOfCommandsIsRefusedBesideAnOpenGateway(String variable) {
+    environment.put(variable, "s3cret");
+
+    assertThat(run("--http-port", "0")).contains(variable, "BOROUGH_HTTP_TOKEN").doesNotContain("s3cret");
+    assertThat(options).isNull();
     assertThat(run("--http-port", "0", "--tokens", "file")).isEmpty();
+    assertThat(run()).isEmpty();
+  }
+
+  @Test
+  void theFlagOfADeletedOptionSaysSo() {
+    assertThat(run("--rehearse-migrations")).contains("was deleted");
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.probe.Probes;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
@@ -59,7 +60,7 @@ public final class Crowds implements Workload {
 
   @Override
   public void configure(BoroughOptions options) {
-    slots = options.getMaxRequestsInFlight();
+    slots = MemoryPlan.openRequests(options.getMaxRequestsInFlight());
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.borough.verticles.access;
+package io.borough.impl.file;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
@@ -20,6 +20,9 @@ import java.util.Objects;
  * which other parsers silently keep the last.
  */
 public final class SettingsJson {
+  /** The end of the message about a key with two values. */
+  public static final String GIVEN_TWICE = ": is given twice, with different values";
+
   private static final JsonFactory PARSERS = JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS,
       JsonReadFeature.ALLOW_YAML_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA).build();
 
@@ -67,7 +70,7 @@ public final class SettingsJson {
       parser.nextToken();
       Object value = value(parser, path + key + ".");
       if (object.containsKey(key) && !Objects.equals(object.getValue(key), value)) {
-        throw new IllegalArgumentException(path + key + ": is given twice, with different values");
+        throw new IllegalArgumentException(path + key + GIVEN_TWICE);
       }
       object.put(key, value);
     }
