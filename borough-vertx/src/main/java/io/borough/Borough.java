@@ -677,8 +677,7 @@ public interface Borough {
    *
    * @param service the interface that {@link #deployService} has deployed for the partition
    * @param partition the partition's name
-   * @param options of each batch. Without a timeout each has 30 seconds, and without a principal all have that of this
-   *     method's caller
+   * @param options of each batch. Without a timeout each has 30 seconds
    * @param call is called once and at once, and passes its list, unread, to one method. Further arguments are the same
    *     for every batch, and the method's result is discarded
    * @param <S> the interface
@@ -720,7 +719,7 @@ public interface Borough {
    * @param items the class of the items
    * @param answers the class of the answers
    * @param options of each request. Their timeout is the longest wait for the next answer, whatever breaks meanwhile,
-   *     and 30 seconds unless it is set. Without a principal, all requests have that of this method's caller
+   *     and 30 seconds unless it is set
    * @param <I> the items
    * @param <A> the answers
    * @return an open exchange
@@ -801,8 +800,7 @@ public interface Borough {
    * outcome is unknown fails the sender, unless the options say that it is idempotent.
    *
    * @param partition the partition's name
-   * @param options of each write; copied. Without a timeout each write has 30 seconds. An inherited principal is that
-   *     of the route which calls this method
+   * @param options of each write; copied. Without a timeout each write has 30 seconds
    * @param <T> the bodies
    * @return a new sender
    * @throws io.borough.error.BoroughException when the node does not run, the name is invalid, or the options have a

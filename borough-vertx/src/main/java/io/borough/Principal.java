@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The user or program on whose behalf a call is made. The gateway names the client that it has authenticated; an
- * application names its own user by {@code BoroughWeb.setPrincipal} or {@link
+ * application names its own user by {@code BoroughWeb.requestOptions} or {@link
  * io.borough.options.RequestOptions#setPrincipal}. It travels beside a call's payload, so no header sets or shows it.
  *
  * <p>A turn's requests have the turn's principal. Its messages, timers and tasks store only the name.

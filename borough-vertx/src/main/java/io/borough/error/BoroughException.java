@@ -1,5 +1,6 @@
 package io.borough.error;
 
+import io.borough.impl.log.HiddenCauses;
 import io.vertx.core.VertxException;
 import io.vertx.core.json.JsonObject;
 import java.util.Base64;
@@ -131,12 +132,19 @@ public abstract sealed class BoroughException extends VertxException
   }
 
   /**
-   * Returns the body with which the gateway answers this failure.
+   * Returns the body with which a client over HTTP is answered. A message that may quote an exception of the
+   * application, such as that of {@code TURN_FAILED}, is logged under an id, and the body has only that id.
    *
    * @return a new object with {@code code}, {@code number} and {@code message}, and {@code storedBody} in Base64 when
    *     the failure has {@linkplain RejectedException#storedBody() one}
    */
   public JsonObject toJson() {
+    JsonObject json = toJsonWithMessage();
+    return PrivateMessages.isPrivate(this) ? json.put("message", HiddenCauses.hide(toString())) : json;
+  }
+
+  /** Returns the body for operators and nodes, who get every message. */
+  JsonObject toJsonWithMessage() {
     JsonObject json = new JsonObject().put("code", code.name()).put("number", code.number())
         .put("message", getMessage());
     if (this instanceof RejectedException rejected) {

@@ -164,13 +164,19 @@ public final class HandlerException extends BoroughException {
   }
 
   /**
-   * Returns the failure as it is sent over HTTP and the plain event bus.
+   * Returns the failure as it is sent over HTTP and the plain event bus. A refusal that Borough has made from an
+   * exception, such as {@code TOO_MANY_FAILURES}, has an id of the log in place of its message.
    *
    * @return {@code code} (the {@link #reason()}), {@code number} (that of {@link #code()}), {@code status}, {@code
    *     message}, and {@code body} unless it is null
    */
   @Override
   public JsonObject toJson() {
+    return super.toJson();
+  }
+
+  @Override
+  JsonObject toJsonWithMessage() {
     JsonObject json = new JsonObject().put("code", reason).put("number", code().number()).put("status", status)
         .put("message", getMessage());
     return body == null ? json : json.put("body", body());

@@ -160,7 +160,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
     return principal;
   }
 
-  /** {@return whether the request gets the principal of its turn or route; true until {@link #setPrincipal}} */
+  /** {@return whether the request gets the principal of its turn; true until {@link #setPrincipal}} */
   public boolean inheritsPrincipal() {
     return !principalSet;
   }
@@ -169,7 +169,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
    * Sets on whose behalf the request is made: see {@link io.borough.Call#principal}. The options' JSON neither has nor
    * sets it.
    *
-   * @param principal null for nobody, also in a turn or a route that has a principal
+   * @param principal null for nobody, also in a turn that has a principal
    * @return this
    */
   public RequestOptions setPrincipal(Principal principal) {

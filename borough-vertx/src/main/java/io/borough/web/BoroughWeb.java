@@ -16,6 +16,7 @@ import io.borough.impl.error.Failures;
 import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.http.PathEncoding;
 import io.borough.impl.http.ServerShutdown;
+import io.borough.impl.http.blob.EntityTags;
 import io.borough.impl.http.memory.ClientLimit;
 import io.borough.impl.http.route.BlobRoute;
 import io.borough.impl.http.route.ChangesRoute;
@@ -26,15 +27,12 @@ import io.borough.impl.http.route.RouteExchange;
 import io.borough.impl.http.route.ServiceRoute;
 import io.borough.impl.http.route.StreamRoute;
 import io.borough.impl.http.socket.SocketRoute;
-import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.log.EscapingLog;
 import io.borough.impl.log.LogLimiter;
 import io.borough.options.RequestOptions;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
@@ -49,6 +47,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -58,7 +57,9 @@ public final class BoroughWeb {
   private static final EscapingLog LOG = new EscapingLog(BoroughWeb.class);
   private static final LogLimiter BRIDGE_LINES = new LogLimiter(1, Duration.ofMinutes(1));
   private static final String REQUEST_ID = "Idempotency-Key";
-  private static final String UPLOAD_LIMIT = "borough.uploadLimit"; // in the data of a routing context
+  private static final String UPLOAD_LIMIT = "borough.uploadLimit"; // these three: in the data of a routing context
+  private static final String USER = "borough.user";
+  private static final String CLUSTER_ID = "borough.clusterId";
   private static final long STREAM_TIMEOUT_MS = 60_000; // as long as proxies usually wait
   private static final long MAX_CALL_BYTES = 1 << 20; // as much as the gateway reads of a call
 
@@ -67,7 +68,8 @@ public final class BoroughWeb {
   /**
    * Returns a failure handler that answers a {@link BoroughException} as the gateway does: with its {@link
    * BoroughException#httpStatus() status}, its {@link BoroughException#httpHeaders() headers} and its {@link
-   * BoroughException#toJson() JSON}. Other headers that the route has set, such as those of CORS, are kept.
+   * BoroughException#toJson() JSON}, which has no text of an exception. Other headers that the route has set, such as
+   * those of CORS, are kept.
    *
    * <pre>{@code
    * router.route().failureHandler(BoroughWeb.failureHandler());
@@ -83,47 +85,44 @@ public final class BoroughWeb {
   }
 
   /**
-   * Names the user of an HTTP request, after the application has authenticated it. All requests to partitions that are
-   * made on the request's context have this {@link io.borough.Call#principal principal}: those of later handlers, of
-   * their futures and timers, and of blocking code. Other HTTP requests do not, also on the same connection.
+   * Names the user of an HTTP request, after a login that leaves no {@code routing.user()} with a subject, or to give
+   * the user claims. The calls of this class's handlers have this {@link io.borough.Call#principal principal}. A call
+   * of your own has it only if it takes the {@link #requestOptions}.
    *
    * <pre>{@code
-   * router.route().handler(authentication).handler(routing -> {
-   *   BoroughWeb.setPrincipal(routing, routing.user().subject());
+   * router.route().handler(routing -> {
+   *   BoroughWeb.setUser(routing, Principal.of(sessions.userOf(routing)));
    *   routing.next();
    * });
    * }</pre>
    *
-   * <p>That holds until the response has ended, and without end on the context of a WebSocket. Use {@link
-   * #requestOptions} for a later call, and for one after a future that requests share: it continues on the context that
-   * has made it, and so <b>for that request's user</b>.
-   *
    * @param routing the request
-   * @param principal null for nobody
-   * @throws IllegalStateException when the current context is not the request's
+   * @param user null for nobody
    */
-  public static void setPrincipal(RoutingContext routing, Principal principal) {
-    ContextPrincipal.set(routing.request(), principal);
+  public static void setUser(RoutingContext routing, Principal user) {
+    routing.put(USER, Optional.ofNullable(user));
   }
 
   /**
-   * Names the user of an HTTP request, without claims; otherwise as {@link #setPrincipal(RoutingContext, Principal)}.
+   * Names the user of an HTTP request, without claims; otherwise as {@link #setUser(RoutingContext, Principal)}.
    *
    * @param routing the request
    * @param name as {@link Principal#of(String)} takes it; null for nobody
    */
-  public static void setPrincipal(RoutingContext routing, String name) {
-    setPrincipal(routing, name == null ? null : Principal.of(name));
+  public static void setUser(RoutingContext routing, String name) {
+    setUser(routing, name == null ? null : Principal.of(name));
   }
 
   /**
-   * Returns the options for the call that an HTTP request asks for. They have the request's principal, and its {@code
-   * Idempotency-Key}, if it has one, as their {@link RequestOptions#setRequestId id}: so they are for one call of each
-   * partition. The key is read as the gateway reads it.
+   * Returns the options for the call that an HTTP request asks for. Their principal is the user that {@linkplain
+   * #setUser(RoutingContext, Principal) was set}, or else the subject of {@code routing.user()}, or nobody. They have
+   * the request's {@code Idempotency-Key}, if it has one, as their {@link RequestOptions#setRequestId id}: so they are
+   * for one call of each partition. The key is read as the gateway reads it.
    *
    * @param routing the request
    * @return new options, which any thread may use
-   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the key is empty, or there are two
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the key is empty, or there are two;
+   *     {@code UNAUTHORIZED} when the request's user has no subject
    */
   public static RequestOptions requestOptions(RoutingContext routing) {
     List<String> ids = routing.request().headers().getAll(REQUEST_ID).stream().distinct()
@@ -132,18 +131,18 @@ public final class BoroughWeb {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
           REQUEST_ID + (ids.size() > 1 ? ": is given twice, with different values" : ": is empty")));
     }
-    return new RequestOptions().setRequestId(ids.isEmpty() ? null : ids.get(0))
-        .setPrincipal(ContextPrincipal.of(routing.request()));
+    return new RequestOptions().setRequestId(ids.isEmpty() ? null : ids.get(0)).setPrincipal(userOf(routing));
   }
 
-  /**
-   * Returns a handler that {@linkplain #setPrincipal(RoutingContext, String) names the user} whom a handler before it
-   * has authenticated, by {@code routing.user().subject()}. A request without a user is nobody's.
-   *
-   * @return a handler that any number of routers may share
-   */
-  public static Handler<RoutingContext> principalHandler() {
-    return BoroughWeb::nameUser;
+  private static Principal userOf(RoutingContext routing) {
+    Optional<Principal> named = routing.get(USER);
+    if (named != null || routing.user() == null) {
+      return named == null ? null : named.orElse(null);
+    } else if (routing.user().subject() == null) { // as nobody, all such users would share their stored replies
+      throw Failures.received(ErrorCode.UNAUTHORIZED.failure(
+          "the login's user has no subject, so the application must name that user by BoroughWeb.setUser"));
+    }
+    return Principal.of(routing.user().subject());
   }
 
   /**
@@ -208,9 +207,8 @@ public final class BoroughWeb {
    * router.post("/rooms/:room/:method").handler(BoroughWeb.serviceHandler(borough, Room.class, "room/:room"));
    * }</pre>
    *
-   * <p>Calls are those of {@link #serviceHandler(Borough, Class, Function)}. Unless a principal {@linkplain
-   * #setPrincipal(RoutingContext, Principal) was set}, theirs is the subject of the request's user. A stream of items
-   * is sent as server-sent events if the request accepts them, and then breaks off when the server shuts down.
+   * <p>Calls are those of {@link #serviceHandler(Borough, Class, Function)}. A stream of items is sent as
+   * server-sent events if the request accepts them, and then breaks off when the server shuts down.
    *
    * <p>The handler answers Borough's failures itself, as the {@link #failureHandler()} does. While the node has not
    * started, or the service is not deployed, the failure is {@code UNAVAILABLE}, so that a client repeats its call.
@@ -256,16 +254,8 @@ public final class BoroughWeb {
       }
       exchangeOf(routing, routing.body().available() ? Long.MAX_VALUE : MAX_CALL_BYTES,
           cause -> answer(routing, cause, () -> routing.fail(cause)))
-          .serve(exchange -> route.serve(exchange, partition.apply(routing), method, optionsOfUser(routing)));
+          .serve(exchange -> route.serve(exchange, partition.apply(routing), method, requestOptions(routing)));
     };
-  }
-
-  /** Names the login's user unless the application has named one, so that two users never share a stored reply. */
-  private static RequestOptions optionsOfUser(RoutingContext routing) {
-    RequestOptions options = requestOptions(routing);
-    String subject = routing.user() == null ? null : routing.user().subject();
-    return subject == null || ContextPrincipal.isSet(routing.request()) ? options
-        : options.setPrincipal(Principal.of(subject));
   }
 
   /**
@@ -288,7 +278,8 @@ public final class BoroughWeb {
    */
   public static Handler<RoutingContext> blobHandler(Borough borough, String partition, String key) {
     BlobRoute route = new BlobRoute(borough, partition, key);
-    return routing -> exchangeOf(routing).serve(route::serve);
+    return routing -> exchangeOf(routing)
+        .serve(exchange -> route.serve(exchange, clusterId -> routing.put(CLUSTER_ID, clusterId)));
   }
 
   /**
@@ -429,11 +420,7 @@ public final class BoroughWeb {
   }
 
   /**
-   * Prefer this WebSocket only if each message counts by itself, because a page that is closed ends the request's
-   * stream normally. For messages that count only as a whole use {@link #uploadSocketHandler(Borough, String)}, and for
-   * messages that each get an answer use {@link #exchangeHandler(Borough, String)}.
-   *
-   * <p>Returns a handler that connects a WebSocket with a partition's handler, with backpressure in both directions;
+   * Returns a handler that connects a WebSocket with a partition's handler, with backpressure in both directions;
    * otherwise as {@link #streamHandler(Borough, String)}. The partition's handler replies within a minute, and the
    * socket may then be silent for any time.
    *
@@ -445,6 +432,9 @@ public final class BoroughWeb {
    * text message for each line. Binary messages are bytes without boundaries. The socket closes with 1000 at the
    * reply's end, after a failure with 4000 plus its HTTP status, and with 1001 when its server goes away.
    *
+   * <p>The request's stream ends normally only if the client closes with 1000. At 1001, which a browser sends when its
+   * page is closed, the stream fails after the messages that have arrived.
+   *
    * @param borough any node or client
    * @param partition as for {@link #blobHandler}
    * @return a handler for a GET route
@@ -454,8 +444,7 @@ public final class BoroughWeb {
   }
 
   /**
-   * Does what {@link #socketHandler(Borough, String)} does, with other timeouts or further headers. Prefer it only if
-   * each message counts by itself.
+   * Does what {@link #socketHandler(Borough, String)} does, with other timeouts or further headers.
    *
    * @param borough any node or client
    * @param partition as for {@link #blobHandler}
@@ -465,32 +454,6 @@ public final class BoroughWeb {
    */
   public static Handler<RoutingContext> socketHandler(Borough borough, String partition, RequestOptions options) {
     return callHandler(borough, partition, patient(options), SocketRoute::serve);
-  }
-
-  /**
-   * Does what {@link #socketHandler(Borough, String)} does, for messages that count only as a whole, such as the parts
-   * of a file. The request's stream ends normally only if the client closes with 1000. It fails at 1001, which a
-   * browser sends when its page is closed.
-   *
-   * @param borough any node or client
-   * @param partition as for {@link #blobHandler}
-   * @return a handler for a GET route
-   */
-  public static Handler<RoutingContext> uploadSocketHandler(Borough borough, String partition) {
-    return uploadSocketHandler(borough, partition, new RequestOptions());
-  }
-
-  /**
-   * Does what {@link #uploadSocketHandler(Borough, String)} does, with other timeouts or further headers.
-   *
-   * @param borough any node or client
-   * @param partition as for {@link #blobHandler}
-   * @param options of every call; are copied
-   * @return a handler for a GET route
-   * @throws IllegalArgumentException when the options have an id or a principal, or are those of a read
-   */
-  public static Handler<RoutingContext> uploadSocketHandler(Borough borough, String partition, RequestOptions options) {
-    return callHandler(borough, partition, patient(options), SocketRoute::serveUpload);
   }
 
   /**
@@ -685,21 +648,6 @@ public final class BoroughWeb {
     }
   }
 
-  private static void nameUser(RoutingContext routing) {
-    Context own = Contexts.of(routing.request());
-    if (Vertx.currentContext() != own) { // the login has ended on another context, such as that of a database's client
-      own.runOnContext(back -> nameUser(routing));
-      return;
-    }
-    try {
-      setPrincipal(routing, routing.user() == null ? null : Principal.of(routing.user().subject()));
-    } catch (RuntimeException e) { // after runOnContext no router would catch it
-      routing.fail(e);
-      return;
-    }
-    routing.next();
-  }
-
   private static void answer(RoutingContext routing, Throwable cause, Runnable ifForeign) {
     HttpServerResponse response = routing.response();
     if (!(BoroughException.unwrap(cause) instanceof BoroughException failure)) {
@@ -716,6 +664,6 @@ public final class BoroughWeb {
       ErrorResponse.reset(routing.request());
       return;
     }
-    ErrorResponse.send(response, failure);
+    ErrorResponse.send(response, failure, EntityTags.headersOf(failure, routing.get(CLUSTER_ID)));
   }
 }

@@ -272,6 +272,7 @@ class ArchitectureTest {
     simulatedCodeAvoids("java.util.UUID.randomUUID|java.lang.Math.random|java.util.Collections.shuffle"
         + "|java.*Random.(<init>|current)|java.time.*\\.now",
         "FolderStore", // the name of a temporary file
+        "HiddenCauses", // its ids are only shown, and have one length
         "RetryLater", // it compares a date that a service outside has set
         "ClockAndIds", // its SYSTEM constant
         "BoroughClusterManager", // no run has one

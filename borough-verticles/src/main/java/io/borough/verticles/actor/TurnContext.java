@@ -82,8 +82,8 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     CallDeadlines deadlines = new CallDeadlines();
     return new TurnContext(context, actors, options, maxActorStreams, metrics, host.budget(),
         host.callers()::payloadStreams, name -> new PartitionData(host, name, outlet, rules, options.getVersion()),
-        replicas, slots, new TakenRequests(slots, replies, host.ticker().environment()), replies,
-        new ReadConfirmer(replicas, context),
+        replicas, slots, new TakenRequests(slots, replies, host.ticker().environment(), host.cluster()::nodeId),
+        replies, new ReadConfirmer(replicas, context),
         deadlines, new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(),
         host.clock(), pattern, host.cluster().interceptors(), rules, serves,
         new SessionReplies(host.ticker()),

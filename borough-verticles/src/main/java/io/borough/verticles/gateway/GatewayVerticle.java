@@ -136,7 +136,7 @@ public final class GatewayVerticle extends VerticleBase {
     ByteBudget budget = node.budget();
     ConnectionTracker connections = new ConnectionTracker(ConnectionTracker.maxConnections(MAX_CONNECTIONS),
         MemoryPlan.httpLineBufferBytes(budget.maxBytes()), IDLE_MS, certificates, node.ticker());
-    exchanges = new OpenExchanges(vertx, metrics, connections, audit, node.httpLoad(), node.ticker());
+    exchanges = new OpenExchanges(vertx, metrics, connections, audit, node.httpLoad(), node.ticker(), node::clusterId);
     ByteBudget.Account bodies = budget.account(MemoryPlan.HTTP_BODIES_SHARE);
     ByteBudget.Account responses = budget.account(MemoryPlan.HTTP_RESPONSES_SHARE);
     metrics.publish("borough.http.open", "Requests without a complete response", exchanges, OpenExchanges::size);

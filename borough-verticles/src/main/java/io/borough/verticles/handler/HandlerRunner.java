@@ -34,6 +34,7 @@ import io.borough.impl.stream.StreamRoom;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.admission.CallScheduler;
+import io.borough.verticles.admission.FailurePlaces;
 import io.borough.verticles.admission.ReceivedCall;
 import io.borough.verticles.admission.Refusals;
 import io.borough.verticles.admission.ReplyForecast;
@@ -438,7 +439,7 @@ final class HandlerRunner {
    * Passes on what the handler has given as its answer. The codes of other failures, such as a read's timeout or a
    * write's refusal, would misstate the outcome of the request.
    */
-  private static void fail(OpenRequest request, Throwable cause) {
+  private void fail(OpenRequest request, Throwable cause) {
     if (Refusals.isAnswer(cause)) {
       request.report((HandlerException) cause);
       Refusals.send(request.inbound(), request.message(), (HandlerException) cause, ErrorCode.HANDLER_FAILED);
@@ -447,7 +448,7 @@ final class HandlerRunner {
     BoroughException failure = Refusals.isOwnRejection(cause) ? (RejectedException) cause
         : ErrorCode.HANDLER_FAILED.failure(Failures.messageOf(cause), cause);
     request.report(failure);
-    request.inbound().fail(failure);
+    request.inbound().fail(FailurePlaces.named(failure, nodeId::text));
   }
 
   /** The request that a handler receives. Belongs to the handler's context. */

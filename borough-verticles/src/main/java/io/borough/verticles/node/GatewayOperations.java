@@ -134,6 +134,12 @@ final class GatewayOperations implements GatewayNode {
   }
 
   @Override
+  public String clusterId() {
+    Ring known = network.routes().ring();
+    return known == null ? null : known.clusterId();
+  }
+
+  @Override
   public int shards() {
     Ring known = network.routes().ring();
     return known == null ? 1 : Math.max(1, known.shards().size() - 1); // without the system shard

@@ -41,14 +41,14 @@ class EntriesHttpTest {
     RawHttp.Answer put = put("k", "value");
     assertThat(put.status()).isEqualTo(204);
     assertThat(put.header("Borough-Revision")).isEqualTo("1");
-    assertThat(put.header("ETag")).isEqualTo("\"1\"");
+    assertThat(put.header("ETag")).isEqualTo("\"1-1\"");
     assertThat(put.header("Content-Length")).as("a 204 has none").isNull();
 
     RawHttp.Answer got = get("k");
     assertThat(got.status()).isEqualTo(200);
     assertThat(got.text()).isEqualTo("value");
     assertThat(got.header("Content-Type")).isEqualTo("application/octet-stream");
-    assertThat(got.header("ETag")).isEqualTo("\"1\"");
+    assertThat(got.header("ETag")).isEqualTo("\"1-1\"");
   }
 
   @Test
@@ -98,7 +98,7 @@ class EntriesHttpTest {
     RawHttp.Answer found = gateway.ask("HEAD", ENTRIES + "/k");
     assertThat(found.status()).isEqualTo(200);
     assertThat(found.header("Content-Length")).isEqualTo("5");
-    assertThat(found.header("ETag")).isEqualTo("\"1\"");
+    assertThat(found.header("ETag")).isEqualTo("\"1-1\"");
     RawHttp.Answer absent = gateway.ask("HEAD", ENTRIES + "/other");
     assertThat(absent.status()).isEqualTo(404);
   }
@@ -223,11 +223,11 @@ class EntriesHttpTest {
   @Test
   void ifMatchComparesTheRevision() {
     put("k", "one");
-    assertThat(put("k", "two", "If-Match: \"1\"").header("ETag")).isEqualTo("\"2\"");
+    assertThat(put("k", "two", "If-Match: \"1\"").header("ETag")).isEqualTo("\"2-1\"");
     RawHttp.Answer refused = put("k", "three", "If-Match: \"1\"");
     assertThat(refused.status()).isEqualTo(412);
     assertThat(refused.code()).isEqualTo("REVISION_MISMATCH");
-    assertThat(refused.header("ETag")).isEqualTo("\"2\"");
+    assertThat(refused.header("ETag")).isEqualTo("\"2-1\"");
     assertThat(get("k").text()).isEqualTo("two");
     assertThat(put("k", "four", "If-Match: \"1\", \"2\"").status()).isEqualTo(204);
     assertThat(put("k", "five", "If-Match: \"1\"", "If-Match: \"3\"").status()).isEqualTo(204);
@@ -239,7 +239,7 @@ class EntriesHttpTest {
     put("k", "one");
     RawHttp.Answer refused = put("k", "two", "If-Match: " + tag);
     assertThat(refused.status()).isEqualTo(412);
-    assertThat(refused.header("ETag")).isEqualTo("\"1\"");
+    assertThat(refused.header("ETag")).isEqualTo("\"1-1\"");
     RawHttp.Answer absent = put("absent", "two", "If-Match: " + tag);
     assertThat(absent.status()).isEqualTo(412);
     assertThat(absent.header("ETag")).isNull();
@@ -262,7 +262,7 @@ class EntriesHttpTest {
     assertThat(put("k", "one", "If-None-Match: *").status()).isEqualTo(204);
     RawHttp.Answer refused = put("k", "two", "If-None-Match: *");
     assertThat(refused.status()).isEqualTo(412);
-    assertThat(refused.header("ETag")).isEqualTo("\"1\"");
+    assertThat(refused.header("ETag")).isEqualTo("\"1-1\"");
     assertThat(get("k").text()).isEqualTo("one");
   }
 
@@ -280,10 +280,10 @@ class EntriesHttpTest {
   @Test
   void aReaderWithTheSameRevisionIsToldSo() {
     put("k", "one");
-    RawHttp.Answer same = get("k", "If-None-Match: W/\"1\"");
+    RawHttp.Answer same = get("k", "If-None-Match: W/\"1-1\"");
     assertThat(same.status()).isEqualTo(304);
-    assertThat(same.header("ETag")).isEqualTo("\"1\"");
-    assertThat(get("k", "If-None-Match: \"2\"").status()).isEqualTo(200);
+    assertThat(same.header("ETag")).isEqualTo("\"1-1\"");
+    assertThat(get("k", "If-None-Match: \"2-1\"").status()).isEqualTo(200);
     assertThat(get("k", "If-Match: \"2\"").status()).isEqualTo(412);
     assertThat(get("absent", "If-Match: \"2\"").status()).isEqualTo(404);
   }

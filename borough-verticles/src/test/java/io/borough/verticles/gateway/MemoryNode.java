@@ -146,6 +146,11 @@ public final class MemoryNode implements GatewayNode {
   }
 
   @Override
+  public String clusterId() {
+    return "cluster-1";
+  }
+
+  @Override
   public Future<RingInfo> ring() {
     if (!ready) {
       return Future.failedFuture(ErrorCode.NO_RING.failure("not learned yet"));

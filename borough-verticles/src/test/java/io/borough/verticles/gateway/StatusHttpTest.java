@@ -290,8 +290,9 @@ class StatusHttpTest {
       Futures.failure(node.request(partition, call));
     }
 
-    eventually(() -> failures(ALL), texts -> texts.contains("a secret"));
-    assertThat(failures(readerOfOthers)).containsExactlyInAnyOrder("card of other/card/1", "card of other/card/22");
+    eventually(() -> failures(ALL, "message"), texts -> texts.contains("a secret"));
+    assertThat(failures(readerOfOthers, "partition")).containsExactlyInAnyOrder("other/card/1", "other/card/22");
+    assertThat(failures(readerOfOthers, "message")).noneMatch(text -> text.contains("card of"));
     JsonObject calls = new JsonObject(RawHttp.ask(port, "GET", "/calls", monitor).text());
     assertThat(calls.encode()).doesNotContain("card of", "madeUp");
     assertThat(items(calls, "methods")).filteredOn(row -> row.getString("pattern").equals("other/card/*"))
@@ -300,7 +301,7 @@ class StatusHttpTest {
             .containsEntry("refusals", 0).containsEntry("failures", 2));
 
     await(node.admin().startErasure("other/card/1"));
-    eventually(() -> failures(readerOfOthers), List.of("card of other/card/22")::equals);
+    eventually(() -> failures(readerOfOthers, "partition"), List.of("other/card/22")::equals);
   }
 
   @Test
@@ -352,9 +353,9 @@ class StatusHttpTest {
     return items(new JsonObject(RawHttp.ask(port, "GET", "/partitions/inbox/history", token).text()), "writes");
   }
 
-  private static List<String> failures(String token) {
+  private static List<String> failures(String token, String field) {
     return items(new JsonObject(RawHttp.ask(port, "GET", "/calls/failures", token).text()), "failures").stream()
-        .map(failure -> failure.getString("message")).toList();
+        .map(failure -> failure.getString(field)).toList();
   }
 
   private static JsonObject hot(String token) {

@@ -108,6 +108,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   private final Map<Signal<?>, Table<String, ?>> signals = new HashMap<>();
   private final Subscribers<WorkflowStatus<R>> watchers = new Subscribers<>(WATCHER_BYTES);
   private final Subscribers<WorkflowStatus<R>> awaiters = new Subscribers<>(WATCHER_BYTES); // of the end alone
+  private final Subscribers<WorkflowStatus<R>> outsiders = new Subscribers<>(WATCHER_BYTES); // see OutsideStatus
 
   // Null without a run. A turn that changes it also writes, so the actor is evicted if that turn has no effect.
   private transient Run<I, R> run;
@@ -367,6 +368,11 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   @Override
   public Future<WorkflowStatus<R>> status() {
+    boolean outside = OutsideStatus.isAskedBy(state().payload());
+    return checkedStatus().map(status -> outside ? OutsideStatus.of(status) : status);
+  }
+
+  private Future<WorkflowStatus<R>> checkedStatus() {
     if (run == null || run.row.blockedBy != null || state() instanceof Turn) {
       return refusing(this::currentStatus);
     }
@@ -381,9 +387,10 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   @Override
   public Future<ReadStream<WorkflowStatus<R>>> watch() {
     return refusing(() -> {
-      WorkflowStatus<R> status = currentStatus();
-      Subscribers<WorkflowStatus<R>> group =
-          status.state().hasEnded() ? new Subscribers<>(WATCHER_BYTES) : awaitsResult() ? awaiters : watchers;
+      boolean outside = OutsideStatus.isAskedBy(state().payload());
+      WorkflowStatus<R> status = outside ? OutsideStatus.of(currentStatus()) : currentStatus();
+      Subscribers<WorkflowStatus<R>> group = status.state().hasEnded() ? new Subscribers<>(WATCHER_BYTES)
+          : outside ? outsiders : awaitsResult() ? awaiters : watchers;
       ReadStream<WorkflowStatus<R>> stream = group.add(List.of(status), Integer.MAX_VALUE);
       if (status.state().hasEnded()) {
         group.end();
@@ -574,7 +581,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
       throw BoroughException.unwrap(e) instanceof HandlerException refusal
           ? new IllegalStateException("advanced() cannot refuse an event", refusal) : e;
     }
-    if (watchers.count() > 0 || awaiters.count() > 0 && status.state().hasEnded()) {
+    if (watchers.count() > 0 || outsiders.count() > 0 || awaiters.count() > 0 && status.state().hasEnded()) {
       turn.onCommit(revision -> publish(status));
     }
     return null;
@@ -620,8 +627,12 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   private void publish(WorkflowStatus<R> status) {
     watchers.publish(status);
+    if (outsiders.count() > 0) {
+      outsiders.publish(OutsideStatus.of(status));
+    }
     if (status.state().hasEnded()) {
       watchers.end();
+      outsiders.end();
       awaiters.publish(status);
       awaiters.end();
     }

@@ -39,12 +39,12 @@ import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.error.Failures;
 import io.borough.impl.intercept.CallTarget;
-import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.intercept.SentRequest;
 import io.borough.impl.message.HandlerMessages.RunPlace;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.feed.FeedMessages.RecentWrites;
 import io.borough.impl.message.feed.FeedMessages.RecentWritesRequest;
 import io.borough.impl.payload.SentStreams;
@@ -251,10 +251,9 @@ public final class ClusterClient {
     return state.failed(SentStreams.unsent(payload, failure));
   }
 
-  /** Returns the options with the principal of the calling turn or route, unless theirs is set. */
+  /** Returns the options with the principal of the calling turn, unless theirs is set. */
   private static RequestOptions withPrincipal(RequestOptions given, CallOrigin origin) {
-    Principal caller = !given.inheritsPrincipal() ? null
-        : origin != null ? origin.principal() : ContextPrincipal.current();
+    Principal caller = given.inheritsPrincipal() && origin != null ? origin.principal() : null;
     return caller == null ? given : new RequestOptions(given).setPrincipal(caller);
   }
 
@@ -275,6 +274,16 @@ public final class ClusterClient {
         return unsent(payload, RequestClient.metIn(partition, Failures.of(e)));
       }
     });
+  }
+
+  /** Returns the id of this node, for a message; a question mark while it does not run. */
+  public String nodeId() {
+    try {
+      NodeAnnouncement self = state.parts().membership().self();
+      return self == null ? "?" : self.node().nodeId().text();
+    } catch (BoroughException stopped) {
+      return "?";
+    }
   }
 
   /** Returns the node's interceptors. */

@@ -18,6 +18,8 @@ public final class BusTypes {
   public static final String EXPOSED = "exposed";
   /** A further value of that header: the address serves generated proxies. */
   public static final String PROXY = "proxy";
+  /** Marks the call of a method for a client over HTTP that is no operator, and so gets no text of an exception. */
+  public static final String OUTSIDE = "borough-outside";
   /** The header of a reply to an exposed address: the class of the numbers in a list, a set or a map. */
   public static final String ITEMS = "borough-bus-items";
   /** The header of the reply to such a call: the class of the result. */

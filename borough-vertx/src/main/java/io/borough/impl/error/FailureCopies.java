@@ -5,14 +5,16 @@ import static java.lang.invoke.MethodType.methodType;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.vertx.core.json.JsonObject;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 
-/** Calls the three members of the API's exceptions that are not for applications, and are therefore not public. */
+/** Calls the members of the API's exceptions that are not for applications, and are therefore not public. */
 final class FailureCopies {
   private static final MethodHandle COPY;
   private static final MethodHandle RECEIVED;
   private static final MethodHandle OF_REPLY;
+  private static final MethodHandle JSON;
 
   static {
     try {
@@ -22,6 +24,7 @@ final class FailureCopies {
           methodType(void.class, RejectedException.class, String.class, boolean.class));
       OF_REPLY = api.findStatic(HandlerException.class, "ofReply",
           methodType(HandlerException.class, String.class, Throwable.class));
+      JSON = api.findVirtual(BoroughException.class, "toJsonWithMessage", methodType(JsonObject.class));
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -41,17 +44,21 @@ final class FailureCopies {
     return invoke(() -> (HandlerException) OF_REPLY.invokeExact(text, cause));
   }
 
-  private interface HandleCall {
-    BoroughException invoke() throws Throwable;
+  static JsonObject toJsonWithMessage(BoroughException failure) {
+    return invoke(() -> (JsonObject) JSON.invokeExact(failure));
   }
 
-  private static BoroughException invoke(HandleCall call) {
+  private interface HandleCall<T> {
+    T invoke() throws Throwable;
+  }
+
+  private static <T> T invoke(HandleCall<T> call) {
     try {
       return call.invoke();
     } catch (RuntimeException | Error e) {
       throw e;
     } catch (Throwable e) {
-      throw new AssertionError("none of the three members has a checked exception", e);
+      throw new AssertionError("none of the members has a checked exception", e);
     }
   }
 }

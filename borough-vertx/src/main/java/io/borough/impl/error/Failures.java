@@ -1,10 +1,15 @@
 package io.borough.impl.error;
 
+import com.fasterxml.jackson.core.JacksonException;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.impl.log.HiddenCauses;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.time.DateTimeException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
@@ -12,6 +17,8 @@ import java.util.concurrent.ExecutionException;
  * Makes a {@link BoroughException} from any throwable: the one place where failures of other libraries get a code.
  */
 public final class Failures {
+  private static final int MAX_DEPTH = 32; // causes may form a cycle
+
   private Failures() {}
 
   /**
@@ -95,6 +102,35 @@ public final class Failures {
    */
   public static String messageOf(Throwable cause) {
     return cause.getMessage() != null ? cause.getMessage() : cause.getClass().getName();
+  }
+
+  /**
+   * Returns what a caller is told whose value was not decoded. A decoder's complaint and a constructor's check are
+   * about that value. Whatever else a constructor throws is its own fault, and is only logged.
+   *
+   * @param failure of the decoding, not null
+   * @return its message, or a sentence with an id of the log
+   */
+  public static String messageOfDecoding(Throwable failure) {
+    Throwable root = failure;
+    for (int depth = 0; depth < MAX_DEPTH && root.getCause() != null; depth++) {
+      root = root.getCause();
+    }
+    boolean isCheck = root instanceof IllegalArgumentException || root instanceof NullPointerException
+        || root instanceof ClassCastException || root instanceof ArithmeticException
+        || root instanceof DateTimeException || root instanceof JacksonException || root instanceof DecodeException
+        || root instanceof BoroughException;
+    return isCheck ? messageOf(failure) : HiddenCauses.hide(root + ", in: " + messageOf(failure));
+  }
+
+  /**
+   * Returns the JSON of a failure for an operator or a node. Unlike {@link BoroughException#toJson}, it hides nothing.
+   *
+   * @param failure not null
+   * @return a new object
+   */
+  public static JsonObject toJsonWithMessage(BoroughException failure) {
+    return FailureCopies.toJsonWithMessage(failure);
   }
 
   private static ErrorCode codeOf(ReplyException reply) {

@@ -69,7 +69,7 @@ public final class JsonLines {
   /** Returns the failure of a request whose item with that number, from 1, cannot be decoded. */
   static HandlerException unreadable(String stream, long number, Throwable cause) {
     return new HandlerException(400, "UNREADABLE_ITEM",
-        "item " + number + " of the stream " + stream + " cannot be read: " + Failures.messageOf(cause));
+        "item " + number + " of the stream " + stream + " cannot be read: " + Failures.messageOfDecoding(cause));
   }
 
   /** Returns a stream's lines. It takes the stream over. */
@@ -335,7 +335,8 @@ public final class JsonLines {
         reportProgress(source); // one buffer may have thousands of items
         return item;
       } catch (RuntimeException e) { // also whatever the constructor of the item's class throws
-        throw unreadable(400, "UNREADABLE_ITEM", Failures.messageOf(e), e);
+        throw unreadable(400, "UNREADABLE_ITEM",
+            origin == Origin.REQUEST ? Failures.messageOfDecoding(e) : Failures.messageOf(e), e);
       }
     }
 

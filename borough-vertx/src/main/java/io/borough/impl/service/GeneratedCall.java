@@ -62,7 +62,7 @@ final class GeneratedCall {
     } catch (RuntimeException e) { // after the call, the handler of a @ProxyClose method misses its consumer
       if (call.arguments == null && !("Invalid action: " + method.getName()).equals(e.getMessage())) {
         throw new HandlerException(400, "UNREADABLE_ARGUMENTS",
-            service.getSimpleName() + "." + method.getName() + ": " + Failures.messageOf(e));
+            service.getSimpleName() + "." + method.getName() + ": " + Failures.messageOfDecoding(e));
       }
     }
     return call.arguments == null ? null : call;

@@ -107,8 +107,8 @@ public final class ServiceInvoker {
         ProxyDefaults.restoreDataObjects(arguments, operation.arguments(), (JsonText) body);
       }
     } catch (RuntimeException e) { // also whatever the constructor of an argument's class throws
-      return Future.failedFuture(new HandlerException(400, "UNREADABLE_ARGUMENTS",
-          type.getSimpleName() + "." + name + ": " + Failures.messageOf(e) + advice(request, overloads.keySet())));
+      return Future.failedFuture(new HandlerException(400, "UNREADABLE_ARGUMENTS", type.getSimpleName() + "." + name
+          + ": " + Failures.messageOfDecoding(e) + advice(request, overloads.keySet())));
     }
     if (read && !operation.shared()) {
       return Future.failedFuture(new HandlerException(400, METHOD_WRITES,

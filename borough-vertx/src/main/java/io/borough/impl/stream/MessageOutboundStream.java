@@ -8,6 +8,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.Reading;
 import io.borough.impl.flow.Releasable;
 import io.borough.impl.flow.SourceClaim;
@@ -529,8 +530,9 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private void reset(BoroughException cause) {
     boolean miscounted = cause.code() == ErrorCode.ANSWER_MISMATCH;
     ErrorCode code = miscounted ? ErrorCode.HANDLER_FAILED : cause.code();
-    streams.removeAndReset(() -> streams.remove(this), peer, new StreamReset(streamId, true, code.number(),
-        cause instanceof HandlerException answer ? answer.toJson().encode() : cause.getMessage(), miscounted));
+    String reason = cause instanceof HandlerException ? Failures.toJsonWithMessage(cause).encode() : cause.getMessage();
+    streams.removeAndReset(() -> streams.remove(this), peer,
+        new StreamReset(streamId, true, code.number(), reason, miscounted));
     Contexts.removeCloseHook(context, this);
   }
 

@@ -28,7 +28,7 @@ public final class SeatApplication {
     Router router = Router.router(vertx);
     router.route().failureHandler(BoroughWeb.failureHandler());
     // snippet: identity-routes
-    router.route().handler(BodyHandler.create(false)).handler(login).handler(BoroughWeb.principalHandler());
+    router.route().handler(BodyHandler.create(false)).handler(login);
     router.post("/seats/:id/hold").respond(routing ->
         borough.service(Seat.class, "seat/" + routing.pathParam("id"), BoroughWeb.requestOptions(routing)).hold());
     // end

@@ -41,7 +41,7 @@ final class Guests {
     if (secret == null) {
       web.fail(new HandlerException(401, "NO_USER", "open the room's page first, or send a bearer token"));
     } else {
-      BoroughWeb.setPrincipal(web, nameOf(secret));
+      BoroughWeb.setUser(web, nameOf(secret));
       web.next();
     }
   }

@@ -335,7 +335,10 @@ class ExposedAddressTest {
 
   @Test
   void aServiceExceptionSetsNoCodeInAServiceWithoutAGeneratedProxy() {
-    assertFails("forms", null, action("relay"), 500, "\"code\":\"TURN_FAILED\"", "another service is down");
+    try (CapturedLog log = new CapturedLog()) {
+      assertFails("forms", null, action("relay"), 500, "\"code\":\"TURN_FAILED\"");
+      log.awaitLine("A client has got the id", "another service is down");
+    }
   }
 
   @Test
@@ -398,7 +401,10 @@ class ExposedAddressTest {
     assertFails("forms", JsonObject.of("raeding", JsonObject.of("reading", 2)), action("twice"), 400, "raeding");
     assertFails("echo", "", new DeliveryOptions(), 400, "partition");
     assertFails("echo", "", to("echo/1").addHeader("timeoutMs", "soon"), 400, "timeoutMs");
-    assertFails("echo", "stream", to("echo/1"), 500, "UNREADABLE_REPLY", "[body]");
+    try (CapturedLog log = new CapturedLog()) {
+      assertFails("echo", "stream", to("echo/1"), 500, "UNREADABLE_REPLY");
+      log.awaitLine("A client has got the id", "[body]");
+    }
     assertThat(failureCode(node.expose("echo", "meter/*"))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(failureCode(node.expose("other", "a*b"))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(await(bus.request("echo", "", to("echo/1").addHeader("tag", "a").addHeader("tag", "b"))).headers()

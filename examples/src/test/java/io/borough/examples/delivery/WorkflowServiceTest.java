@@ -124,7 +124,7 @@ class WorkflowServiceTest {
 
     Router router = Router.router(vertx);
     router.route().failureHandler(BoroughWeb.failureHandler()).handler(BodyHandler.create(false)).handler(routing -> {
-      BoroughWeb.setPrincipal(routing, "ada");
+      BoroughWeb.setUser(routing, "ada");
       routing.next();
     });
     router.post("/partitions/:name/requests/:method")

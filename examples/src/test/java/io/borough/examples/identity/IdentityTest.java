@@ -40,6 +40,7 @@ import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -57,7 +58,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
@@ -264,12 +264,12 @@ class IdentityTest {
   @ValueSource(strings = {"HTTP_1_1", "HTTP_2"})
   void theRequestsOfOneConnectionKeepTheirOwnPrincipals(HttpVersion version) {
     Vertx vertx = cluster.node(0).vertx();
-    Witness shared = witness("witness/route");
     Router router = router();
-    router.route().blockingHandler(routing -> routing.put("blocking", shared.read()).next(), false);
+    router.route().blockingHandler(routing -> routing.put("blocking", witnessOf(routing).read()).next(), false);
     router.route().handler(routing -> vertx.timer(1)
         .compose(later -> routing.<Future<String>>get("blocking"))
-        .compose(first -> shared.read().compose(second -> shared.write().map(last -> first + second + last)))
+        .compose(first -> witnessOf(routing).read()
+            .compose(second -> witnessOf(routing).write().map(last -> first + second + last)))
         .onComplete(routing::end, routing::fail));
     HttpServer server = listen(router);
     HttpClientAgent client = vertx.createHttpClient(new HttpClientOptions().setProtocolVersion(version)
@@ -279,32 +279,6 @@ class IdentityTest {
         .mapToObj(i -> get(client, server, i % 2 == 0 ? "/?user=u" + i : "/")).toList();
     IntStream.range(0, 20).forEach(i ->
         assertThat(await(answers.get(i))).isEqualTo((i % 2 == 0 ? "u" + i : "nobody").repeat(3)));
-    await(client.close().compose(closed -> server.close()));
-  }
-
-  @Test
-  void aFutureThatRequestsShareLendsNobodyTheUserOfAFormerRequest() {
-    Vertx vertx = cluster.node(0).vertx();
-    Witness shared = witness("witness/cache");
-    AtomicReference<Future<Void>> cached = new AtomicReference<>();
-    Router router = router();
-    router.route().handler(routing -> cached.updateAndGet(known -> known != null ? known : vertx.timer(1))
-        .compose(loaded -> shared.read().compose(ambient -> cluster.borough()
-            .service(Witness.class, "witness/cache", BoroughWeb.requestOptions(routing).setTimeoutMs(60_000)).read()
-            .map(explicit -> ambient + " " + explicit)))
-        .onComplete(both -> {
-          try {
-            BoroughWeb.setPrincipal(routing, "eve");
-            routing.end(both);
-          } catch (IllegalStateException e) {
-            routing.end(both + " elsewhere");
-          }
-        }, routing::fail));
-    HttpServer server = listen(router);
-    HttpClientAgent client = vertx.createHttpClient();
-
-    assertThat(await(get(client, server, "/?user=ada"))).isEqualTo("ada ada");
-    assertThat(await(get(client, server, "/?user=bob"))).isEqualTo("nobody bob elsewhere");
     await(client.close().compose(closed -> server.close()));
   }
 
@@ -335,10 +309,10 @@ class IdentityTest {
 
   @Test
   void aWebSocketKeepsItsPrincipalAndReachesNoInternalMethod() {
-    Witness shared = witness("witness/socket");
     Router router = router();
     router.route().handler(routing -> routing.request().toWebSocket().onSuccess(socket -> socket.textMessageHandler(
-        text -> shared.note(text).map("noted").recover(refused -> shared.read()).onSuccess(socket::writeTextMessage))));
+        text -> witnessOf(routing).note(text).map("noted").recover(refused -> witnessOf(routing).read())
+            .onSuccess(socket::writeTextMessage))));
     HttpServer server = listen(router);
     WebSocketClient client = cluster.node(0).vertx().createWebSocketClient();
 
@@ -421,6 +395,11 @@ class IdentityTest {
     return cluster.borough().service(Witness.class, partition);
   }
 
+  private Witness witnessOf(RoutingContext routing) {
+    return cluster.borough()
+        .service(Witness.class, "witness/route", BoroughWeb.requestOptions(routing).setTimeoutMs(60_000));
+  }
+
   private static String failureOf(Future<?> call) {
     return await(call.map("no failure").otherwise(Throwable::getMessage));
   }
@@ -429,7 +408,7 @@ class IdentityTest {
     Router router = Router.router(cluster.node(0).vertx());
     router.route().handler(routing -> {
       if (routing.request().getParam("user") != null) {
-        BoroughWeb.setPrincipal(routing, routing.request().getParam("user"));
+        BoroughWeb.setUser(routing, routing.request().getParam("user"));
       }
       routing.next();
     });

@@ -266,7 +266,7 @@ final class StreamCases {
   private Future<HttpExchange> resetExchange() {
     ConnectionTracker connections = new ConnectionTracker(1, 0, 120_000, null, Ticker.SYSTEM);
     OpenExchanges exchanges = new OpenExchanges(node.vertx(), new GatewayMetrics(null, "node"), connections,
-        new AuditLog(Ticker.SYSTEM), new HttpLoad(failure -> { }), Ticker.SYSTEM);
+        new AuditLog(Ticker.SYSTEM), new HttpLoad(failure -> { }), Ticker.SYSTEM, () -> null);
     Promise<HttpExchange> reset = Promise.promise();
     HttpServer server = node.vertx().createHttpServer().connectionHandler(connections::opened);
     server.requestHandler(request -> {

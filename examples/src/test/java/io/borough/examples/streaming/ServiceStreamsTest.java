@@ -204,8 +204,9 @@ class ServiceStreamsTest {
     Promise<WriteStream<String>> made = Promise.promise();
     Router router = Router.router(vertx);
     router.route().handler(routing -> {
-      BoroughWeb.setPrincipal(routing, "bob");
-      WriteStream<String> sink = cluster.borough().sink(Forms.class, "forms/signed", Forms::sign);
+      BoroughWeb.setUser(routing, "bob");
+      WriteStream<String> sink = cluster.borough()
+          .sink(Forms.class, "forms/signed", BoroughWeb.requestOptions(routing), Forms::sign);
       routing.end().map(sink).onComplete(made);
     });
     HttpServer server = await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"));

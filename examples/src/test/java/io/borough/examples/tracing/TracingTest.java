@@ -307,8 +307,8 @@ class TracingTest {
     Router router = Router.router(vertx);
     router.get("/rate").handler(route -> route.end("1"));
     router.post("/transfer").handler(route -> {
-      BoroughWeb.setPrincipal(route, "ada");
-      PatientCalls.of(embedded).service(Account.class, there)
+      BoroughWeb.setUser(route, "ada");
+      embedded.service(Account.class, there, BoroughWeb.requestOptions(route).setTimeoutMs(LIMIT.toMillis()))
           .transfer(here, Long.parseLong(route.request().getParam("cents")))
           .onComplete(done -> route.end(), route::fail);
     });

@@ -85,7 +85,7 @@ class BrowserGuideTest {
   private static void login(RoutingContext routing) {
     HttpServerRequest request = routing.request();
     if (request.getCookie("session") != null || "Bearer ada".equals(request.getHeader("Authorization"))) {
-      BoroughWeb.setPrincipal(routing, "ada");
+      BoroughWeb.setUser(routing, "ada");
       routing.next();
     } else {
       routing.redirect("/login");

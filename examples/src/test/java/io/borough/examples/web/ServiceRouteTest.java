@@ -190,7 +190,7 @@ class ServiceRouteTest {
         ((UserContextInternal) routing.userContext()).setUser(User.fromName(routing.request().getHeader("User")));
       }
       if (routing.request().getHeader("Principal") != null) {
-        BoroughWeb.setPrincipal(routing, routing.request().getHeader("Principal"));
+        BoroughWeb.setUser(routing, routing.request().getHeader("Principal"));
       }
       routing.next();
     });

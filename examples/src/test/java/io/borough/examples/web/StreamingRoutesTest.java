@@ -25,6 +25,7 @@ import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.verticles.gateway.RawHttp;
+import io.borough.verticles.kit.CapturedLog;
 import io.borough.web.BoroughWeb;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -140,10 +141,9 @@ class StreamingRoutesTest {
     // snippet: streaming-routes
     router.route("/media/:camera/:name").handler(BoroughWeb.blobHandler(borough, "media/:camera", ":name"));
     router.post("/logs/:camera").handler(BoroughWeb.streamHandler(borough, "log/:camera"));
-    router.get("/logs/:camera/upload").handler(BoroughWeb.uploadSocketHandler(borough, "log/:camera"));
+    router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
     router.route().failureHandler(BoroughWeb.failureHandler());
     // end
-    router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
     // snippet: send-stream
     router.get("/report").handler(routing -> borough.request("log/report", Payload.of(null))
         .onSuccess(reply -> BoroughWeb.send(routing, reply.stream("body")))
@@ -203,8 +203,7 @@ class StreamingRoutesTest {
     borough = cluster.borough();
     gatewayPort = cluster.node(0).httpPort();
     router = routes(Router.router(vertx), borough);
-    before("/login").handler(BasicAuthHandler.create(given -> vertx.timer(20).map(User.fromName("ada"))))
-        .handler(BoroughWeb.principalHandler());
+    before("/login").handler(BasicAuthHandler.create(given -> vertx.timer(20).map(User.fromName("ada"))));
     before("/buffered").handler(BodyHandler.create(false));
     before("/cors").handler(CorsHandler.create().addOrigin("https://friend.test"));
     before("/careless").handler(routing -> routing.request().handler(lost -> routing.next()));
@@ -321,9 +320,12 @@ class StreamingRoutesTest {
     OutOfMemoryError exhausted = new OutOfMemoryError("Cannot reserve 65536 bytes of direct buffer memory");
     WebSocket socket = connect("/starved/logs/starved/socket", new ArrayList<>());
     callOf("starved");
-    NettyChannels.of(connections.get(0)).pipeline().fireExceptionCaught(exhausted);
-    assertThat(closeCodeOf(socket)).isEqualTo(4_429);
-    assertThat(socket.closeReason()).startsWith("OVERLOADED").contains("direct buffer memory");
+    try (CapturedLog log = new CapturedLog()) {
+      NettyChannels.of(connections.get(0)).pipeline().fireExceptionCaught(exhausted);
+      assertThat(closeCodeOf(socket)).isEqualTo(4_429);
+      assertThat(socket.closeReason()).startsWith("OVERLOADED");
+      log.awaitLine(socket.closeReason().replaceFirst(".* ", ""), "direct buffer memory");
+    }
   }
 
   @SmokeTest
@@ -478,9 +480,12 @@ class StreamingRoutesTest {
       }
     }
     assertThat(ask(http, "POST /login/logs/who?a=1", null, LOGIN).body()).hasToString("ada who a=1");
-    assertThat(ask(http, "PUT /careless/media/cut/a", FILM).body().toString()).contains("must pause the request");
-    assertThat(ask(http, "PUT /buffered/media/cut/a", Buffer.buffer("--x--\r\n"),
-        "Content-Type: multipart/form-data; boundary=x").body().toString()).contains("keeps no multipart body");
+    assertThat(ask(http, "PUT /careless/media/cut/a", FILM).body().toString()).contains("INTERNAL");
+    try (CapturedLog log = new CapturedLog()) {
+      assertThat(ask(http, "PUT /buffered/media/cut/a", Buffer.buffer("--x--\r\n"),
+          "Content-Type: multipart/form-data; boundary=x").body().toString()).contains("INTERNAL");
+      log.awaitLine("must pause the request", "keeps no multipart body");
+    }
     assertThat(entries("media/cut")).isZero();
   }
 
@@ -718,10 +723,10 @@ class StreamingRoutesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"upload, 1000, true", "upload, 1001, false", "socket, 1001, true"})
-  void anUploadIsWholeOnlyIfItsClientClosesWith1000(String route, short code, boolean whole) {
-    WebSocket socket = connect("/logs/" + route + code + "/" + route, new ArrayList<>());
-    Future<Long> read = count(callOf(route + code).in());
+  @CsvSource({"1000, true", "1001, false"})
+  void anUploadIsWholeOnlyIfItsClientClosesWith1000(short code, boolean whole) {
+    WebSocket socket = connect("/logs/upload" + code + "/socket", new ArrayList<>());
+    Future<Long> read = count(callOf("upload" + code).in());
 
     socket.writeTextMessage("12");
     socket.close(code);

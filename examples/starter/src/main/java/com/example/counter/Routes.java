@@ -23,7 +23,7 @@ final class Routes {
 
   static Router of(Vertx vertx, Borough borough) {
     Router router = Router.router(vertx);
-    router.route().handler(BoroughWeb.principalHandler()); // put the handler of your login above this line
+    // Put the handler of your login here. The routes below then make their calls for its user.
     // Streams come before the BodyHandler, which reads the whole body of each later route into memory.
     router.post("/logs/:name").handler(BoroughWeb.streamHandler(borough, "log/:name"));
     // Behind a proxy that route answers after the upload. A socket answers each line at once.

@@ -7,8 +7,10 @@ import io.borough.error.RejectedException;
 import io.borough.impl.async.Environment;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.admission.FailurePlaces;
 import io.borough.verticles.admission.Refusals;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Ends the requests that one runner has taken: sends their failures, and frees their slots and their replies' memory.
@@ -18,12 +20,14 @@ import java.util.Set;
 public final class TakenRequests {
   private final RequestSlots slots;
   private final ReplyMemory replies;
+  private final Supplier<String> nodeId;
   private final Set<Inbound<?>> batches; // of triggers, without an answer
   private boolean stopped;
 
-  public TakenRequests(RequestSlots slots, ReplyMemory replies, Environment environment) {
+  public TakenRequests(RequestSlots slots, ReplyMemory replies, Environment environment, Supplier<String> nodeId) {
     this.slots = slots;
     this.replies = replies;
+    this.nodeId = nodeId;
     this.batches = environment.newConcurrentSet();
   }
 
@@ -56,7 +60,7 @@ public final class TakenRequests {
         && request.message().readsRefusals()) {
       request.inbound().reply(HandlerRefusal.ofStoredBody(replay.getMessage(), replay.storedBody().orElseThrow()));
     } else {
-      request.inbound().fail(failure);
+      request.inbound().fail(FailurePlaces.named(failure, nodeId));
     }
     answered(request);
   }

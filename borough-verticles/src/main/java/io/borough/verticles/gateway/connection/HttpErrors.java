@@ -3,12 +3,14 @@ package io.borough.verticles.gateway.connection;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.error.Failures;
+import io.borough.impl.http.blob.EntityTags;
 import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
 import org.slf4j.Logger;
 
 /** Turns failures into error responses. */
@@ -29,7 +31,16 @@ public final class HttpErrors {
    *
    * @return completes when nothing of the response waits any more
    */
-  public static Future<Void> send(HttpServerRequest request, Throwable cause) {
+  public static Future<Void> send(HttpExchange exchange, Throwable cause) {
+    return send(exchange.request(), cause, exchange.isOperator(), exchange.clusterId());
+  }
+
+  /** Sends an error response to a request that has no exchange. */
+  public static void send(HttpServerRequest request, Throwable cause) {
+    send(request, cause, false, null);
+  }
+
+  private static Future<Void> send(HttpServerRequest request, Throwable cause, boolean toOperator, String clusterId) {
     BoroughException failure = Failures.of(cause);
     if (!HttpResponses.isOpen(request.response())) {
       return Future.succeededFuture();
@@ -39,7 +50,7 @@ public final class HttpErrors {
     }
     HttpServerResponse response = request.response();
     response.headers().clear(); // they belong to the response that failed
-    failure.httpHeaders().forEach(response::putHeader);
+    EntityTags.headersOf(failure, clusterId).forEach(response::putHeader);
     switch (failure.code()) {
       case UNAUTHORIZED -> challenge(request, "invalid_token", INVALID_TOKEN);
       case FORBIDDEN -> challenge(request, "insufficient_scope", "the token's roles or prefixes do not allow this");
@@ -50,7 +61,8 @@ public final class HttpErrors {
       }
       default -> { }
     }
-    return HttpResponses.send(request, failure.httpStatus(), HttpResponses.JSON, failure.toJson().toBuffer());
+    JsonObject body = toOperator ? Failures.toJsonWithMessage(failure) : failure.toJson();
+    return HttpResponses.send(request, failure.httpStatus(), HttpResponses.JSON, body.toBuffer());
   }
 
   /** Returns whether a request has credentials of the scheme {@code Bearer}. */

@@ -7,6 +7,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.http.UnframedResponse;
 import io.borough.impl.http.UnreadBodyDrain;
+import io.borough.impl.log.HiddenCauses;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Reservation;
 import io.borough.verticles.access.Grant;
@@ -151,6 +152,21 @@ public final class HttpExchange {
   /** Returns whether the client has a permission for any named partition. */
   public boolean allows(Permission needed, String about) {
     return client.allows(needed, about);
+  }
+
+  /** Returns whether the client is an operator, who alone sees the texts of exceptions. */
+  public boolean isOperator() {
+    return client != null && client.allows(Permission.OPERATE, null);
+  }
+
+  /** Returns what the client sees of the text of an exception, which may be null. */
+  public String shownCause(String text) {
+    return text == null || isOperator() ? text : HiddenCauses.hide(text);
+  }
+
+  /** Returns the id of the node's cluster, for entity tags; null while the node has no ring. */
+  public String clusterId() {
+    return exchanges.clusterId();
   }
 
   /** Returns the name of the partition that the request is about, or null. */
@@ -340,7 +356,7 @@ public final class HttpExchange {
   /** Sends an error response if no response was started. */
   public void fail(Throwable cause) {
     noteFailure(cause);
-    HttpErrors.send(request, cause);
+    HttpErrors.send(this, cause);
   }
 
   /** Notes for the node's metrics a failure that the route sends itself. Only a request's first failure counts. */

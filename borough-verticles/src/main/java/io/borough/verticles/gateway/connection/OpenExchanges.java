@@ -10,6 +10,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The requests without a complete response. Belongs to the event loop. */
@@ -23,17 +24,23 @@ public final class OpenExchanges {
   private final AuditLog audit;
   private final HttpLoad load;
   private final Ticker ticker;
+  private final Supplier<String> clusterId;
   private final Set<HttpExchange> open = new LinkedHashSet<>(); // GatewayHandler bounds the requests for partitions
   private long headBytes;
 
   public OpenExchanges(Vertx vertx, GatewayMetrics metrics, ConnectionTracker connections, AuditLog audit,
-      HttpLoad load, Ticker ticker) {
+      HttpLoad load, Ticker ticker, Supplier<String> clusterId) {
     this.vertx = vertx;
     this.metrics = metrics;
     this.connections = connections;
     this.audit = audit;
     this.load = load;
     this.ticker = ticker;
+    this.clusterId = clusterId;
+  }
+
+  String clusterId() {
+    return clusterId.get();
   }
 
   public int size() {

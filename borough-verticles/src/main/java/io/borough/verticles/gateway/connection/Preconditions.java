@@ -46,12 +46,13 @@ public record Preconditions(EntityTags ifMatch, EntityTags ifNoneMatch) {
    * @return whether it was sent: 304 when the client's copy is current, 412 when the client wants another revision
    */
   public boolean decide(HttpExchange exchange, long revision) {
-    if (ifMatch != null && !ifMatch.hasStrong(revision)) {
+    if (ifMatch != null && !ifMatch.hasRevision(exchange.clusterId(), revision)) {
       exchange.fail(ErrorCode.mismatch(revision, "the key has revision " + revision));
       return true;
     }
-    exchange.response().putHeader(HttpHeaders.ETAG, EntityTags.of(revision));
-    if (ifNoneMatch != null && ifNoneMatch.hasWeakOrStrong(revision)) {
+    String tag = EntityTags.of(exchange.clusterId(), revision);
+    exchange.response().putHeader(HttpHeaders.ETAG, tag).putHeader(HttpResponses.REVISION, Long.toString(revision));
+    if (ifNoneMatch != null && ifNoneMatch.hasWeakOrStrong(tag)) {
       HttpResponses.empty(exchange.request(), 304);
       return true;
     }
@@ -63,10 +64,10 @@ public record Preconditions(EntityTags ifMatch, EntityTags ifNoneMatch) {
   }
 
   /** Returns the revision for a compare-and-put; empty when it depends on the current revision. */
-  public OptionalLong expected() {
+  public OptionalLong expected(String clusterId) {
     if (ifNoneMatch != null) {
       return OptionalLong.of(ABSENT);
     }
-    return ifMatch.any() ? OptionalLong.of(PRESENT) : ifMatch.onlyRevision();
+    return ifMatch.any() ? OptionalLong.of(PRESENT) : ifMatch.onlyRevision(clusterId);
   }
 }

@@ -99,8 +99,8 @@ public final class HeldResponses {
 
   /** Sends the failure of a request as {@link #sendReply} sends a reply: a handler may give its failure a body. */
   public void sendFailure(HttpExchange exchange, Throwable cause) {
-    hold(exchange, Failures.of(cause).toJson().toBuffer().length(),
-        () -> HttpErrors.send(exchange.request(), cause), ByteBudget::dropped);
+    hold(exchange, Failures.toJsonWithMessage(Failures.of(cause)).toBuffer().length(),
+        () -> HttpErrors.send(exchange, cause), ByteBudget::dropped);
   }
 
   private void hold(HttpExchange exchange, int bytes, Supplier<Future<Void>> write, Supplier<BoroughException> full) {

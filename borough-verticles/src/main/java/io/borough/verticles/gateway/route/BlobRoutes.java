@@ -51,7 +51,7 @@ public final class BlobRoutes {
 
   void get(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
-    BlobDownload download = new BlobDownload(exchange.request());
+    BlobDownload download = new BlobDownload(exchange.request(), exchange::clusterId);
     StreamMemory.Room room = responses.of(exchange, CHUNK_BYTES);
     room.begin(() -> download.open(partition(exchange, target), target.key())
         .onSuccess(body -> found(exchange, download, body, room))
@@ -111,7 +111,7 @@ public final class BlobRoutes {
     written
         .onSuccess(revision -> {
           if (exchange.isOpen()) {
-            BlobUpload.tag(exchange.response(), revision);
+            BlobUpload.tag(exchange.response(), exchange.clusterId(), revision);
             HttpResponses.empty(exchange.request(), 204);
           }
         })

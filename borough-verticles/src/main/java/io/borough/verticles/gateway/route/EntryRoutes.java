@@ -18,6 +18,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
@@ -78,14 +79,14 @@ public final class EntryRoutes {
           Partition partition = partition(exchange, target);
           Buffer key = target.key();
           return ttl == null
-              ? write(conditions, partition, key, () -> partition.put(key, value),
+              ? write(exchange, conditions, partition, key, () -> partition.put(key, value),
                   revision -> partition.compareAndPut(key, value, revision))
-              : write(conditions, partition, key, () -> partition.put(key, value, ttl),
+              : write(exchange, conditions, partition, key, () -> partition.put(key, value, ttl),
                   revision -> partition.compareAndPut(key, value, revision, ttl));
         })
         .onSuccess(revision -> {
           if (exchange.isOpen()) {
-            exchange.response().putHeader(HttpHeaders.ETAG, EntityTags.of(revision));
+            exchange.response().putHeader(HttpHeaders.ETAG, EntityTags.of(exchange.clusterId(), revision));
             written(exchange, revision);
           }
         })
@@ -97,25 +98,26 @@ public final class EntryRoutes {
     Preconditions conditions = Preconditions.ofWrite(exchange.request().method(), exchange.request().headers());
     exchange.mayWrite();
     Partition partition = partition(exchange, target);
-    write(conditions, partition, target.key(), () -> partition.delete(target.key()),
+    write(exchange, conditions, partition, target.key(), () -> partition.delete(target.key()),
         revision -> partition.compareAndDelete(target.key(), revision))
         .onSuccess(revision -> written(exchange, revision))
         .onFailure(exchange::fail);
   }
 
   /** Writes with the request's condition, which the shard's leader checks when it applies the write. */
-  private static Future<Long> write(Preconditions conditions, Partition partition, Buffer key,
+  private static Future<Long> write(HttpExchange exchange, Preconditions conditions, Partition partition, Buffer key,
       Supplier<Future<Long>> unconditional, LongFunction<Future<Long>> expecting) {
     if (conditions.isNone()) {
       return unconditional.get();
     }
-    if (conditions.expected().isPresent()) {
-      return expecting.apply(conditions.expected().getAsLong());
+    OptionalLong expected = conditions.expected(exchange.clusterId());
+    if (expected.isPresent()) {
+      return expecting.apply(expected.getAsLong());
     }
-    // several tags, or one that is not a revision: only the current revision can match
+    // several tags, or one that may be of another cluster: only the current revision can match
     return partition.getEntry(key).compose(entry -> {
       long current = entry == null ? 0 : entry.revision();
-      return current > 0 && conditions.ifMatch().hasStrong(current) ? expecting.apply(current)
+      return current > 0 && conditions.ifMatch().hasRevision(exchange.clusterId(), current) ? expecting.apply(current)
           : Future.failedFuture(mismatch(current));
     });
   }

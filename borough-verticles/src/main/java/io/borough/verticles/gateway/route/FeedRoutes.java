@@ -78,7 +78,7 @@ public final class FeedRoutes {
     ChangeFormat format;
     try {
       format = stored ? ChangeFormat.stored(encoding == ByteEncoding.BASE64, valueBytes)
-          : declared(target.partition(), byPrefix, table, value);
+          : declared(exchange, target.partition(), byPrefix, table, value);
     } catch (BoroughException e) {
       refuse(exchange, e);
       return;
@@ -103,12 +103,14 @@ public final class FeedRoutes {
     }
   }
 
-  private ChangeFormat declared(String partitions, boolean byPrefix, String table, String value) {
+  private ChangeFormat declared(HttpExchange exchange, String partitions, boolean byPrefix, String table,
+      String value) {
     if (table != null && value != null) {
       throw ErrorCode.INVALID_ARGUMENT.failure("table: contradicts value; a feed follows one of them");
     }
     return ChangeFormat.declared(
-        DeclaredFeed.of(node.declaredState(partitions, byPrefix, table != null ? table : value, table != null)));
+        DeclaredFeed.of(node.declaredState(partitions, byPrefix, table != null ? table : value, table != null)),
+        exchange::shownCause);
   }
 
   /** Checks the credentials of each feed, and sends its heartbeat. Called every {@link FeedResponse#TICK_MS}. */

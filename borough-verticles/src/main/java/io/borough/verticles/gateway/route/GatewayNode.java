@@ -77,6 +77,9 @@ public interface GatewayNode {
   /** Returns the newest ring that this node knows; fails with {@code NO_RING} when it knows none. */
   Future<RingInfo> ring();
 
+  /** Returns the id of the cluster; null when this node knows no ring. */
+  String clusterId();
+
   /** Returns the number of shards with partitions; 1 when it is not known. */
   int shards();
 

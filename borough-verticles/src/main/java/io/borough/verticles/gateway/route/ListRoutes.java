@@ -90,7 +90,7 @@ public final class ListRoutes {
   void timers(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
     page(exchange, target, limit -> node.partition(target.partition(), exchange.remainingMs()).timers(after, limit),
-        ListRoutes::json);
+        timer -> json(timer, exchange));
   }
 
   /**
@@ -111,7 +111,7 @@ public final class ListRoutes {
     }).onFailure(exchange::fail);
   }
 
-  private static JsonObject json(Timer timer) {
+  private static JsonObject json(Timer timer, HttpExchange exchange) {
     JsonObject shown = new JsonObject().put("id", timer.id()).put("due", timer.due().toString());
     if (timer.every() != null) {
       shown.put("everyMs", timer.every().toMillis());
@@ -119,6 +119,6 @@ public final class ListRoutes {
       shown.put("cron", timer.cron().expression()).put("zone", timer.cron().zone().getId());
     }
     return timer.failures() == 0 ? shown : shown.put("next", timer.next().toString()).put("failures", timer.failures())
-        .put("lastFailure", timer.lastFailure()).put("stuck", timer.isStuck());
+        .put("lastFailure", exchange.shownCause(timer.lastFailure())).put("stuck", timer.isStuck());
   }
 }

@@ -39,17 +39,15 @@ public final class OutboxRoutes {
   void outbox(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
     Long valueBytes = target.parameters().valueBytes(ByteEncoding.BASE64, true);
-    boolean mayRead = exchange.allows(Permission.READ);
     ListRoutes.page(exchange, target, limit -> partition(exchange, target).outbox(after, limit),
-        message -> json(message, mayRead, valueBytes));
+        message -> json(message, exchange, valueBytes));
   }
 
   void deadLetters(HttpExchange exchange, PartitionRoutes.Target target) {
     long after = target.parameters().afterNumber();
     Long valueBytes = target.parameters().valueBytes(ByteEncoding.BASE64, true);
-    boolean mayRead = exchange.allows(Permission.READ);
     ListRoutes.page(exchange, target, limit -> partition(exchange, target).deadLetters(after, limit),
-        letter -> json(letter, mayRead, valueBytes));
+        letter -> json(letter, exchange, valueBytes));
   }
 
   void retry(HttpExchange exchange, PartitionRoutes.Target target) {
@@ -83,7 +81,8 @@ public final class OutboxRoutes {
         .put("oldestMs", outbox.oldest().toMillis());
   }
 
-  private static JsonObject json(OutboxMessage message, boolean mayRead, Long valueBytes) {
+  private static JsonObject json(OutboxMessage message, HttpExchange exchange, Long valueBytes) {
+    boolean mayRead = exchange.allows(Permission.READ);
     JsonObject shown = new JsonObject().put("number", Long.toString(message.number()))
         .put("receiver", message.receiver()).put("cursor", message.cursor());
     if (message.due() != null) {
@@ -92,29 +91,32 @@ public final class OutboxRoutes {
       shown.put("ageMs", message.age().toMillis()).put("stuck", message.isStuck());
     }
     if (message.refusal() != null) {
-      shown.put("refusal", json(message.refusal(), mayRead));
+      shown.put("refusal", json(message.refusal(), exchange));
     }
     if (message.failures() > 0) {
       shown.put("failures", message.failures()).put("next", message.next().toString());
     }
     if (message.failures() > 0 && mayRead) {
-      shown.put("lastFailure", message.lastFailure());
+      shown.put("lastFailure", exchange.shownCause(message.lastFailure()));
     }
     return mayRead ? shown.put("message", json(message.message(), valueBytes)) : shown;
   }
 
-  private static JsonObject json(DeadLetter letter, boolean mayRead, Long valueBytes) {
+  private static JsonObject json(DeadLetter letter, HttpExchange exchange, Long valueBytes) {
+    boolean mayRead = exchange.allows(Permission.READ);
     JsonObject shown = new JsonObject().put("number", Long.toString(letter.number()))
-        .put("receiver", letter.receiver()).put("refusal", json(letter.refusal(), mayRead));
+        .put("receiver", letter.receiver()).put("refusal", json(letter.refusal(), exchange));
     if (mayRead) {
-      shown.put("undoFailure", letter.undoFailure()).put("message", json(letter.message(), valueBytes));
+      shown.put("undoFailure", exchange.shownCause(letter.undoFailure()))
+          .put("message", json(letter.message(), valueBytes));
     }
     return shown;
   }
 
-  private static JsonObject json(HandlerException refusal, boolean mayRead) {
+  private static JsonObject json(HandlerException refusal, HttpExchange exchange) {
     JsonObject shown = new JsonObject().put("status", refusal.status()).put("reason", refusal.reason());
-    return mayRead ? shown.put("text", refusal.getMessage()) : shown;
+    return !exchange.allows(Permission.READ) ? shown
+        : shown.put("text", exchange.isOperator() ? refusal.getMessage() : refusal.toJson().getString("message"));
   }
 
   /**

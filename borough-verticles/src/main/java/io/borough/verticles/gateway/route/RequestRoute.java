@@ -5,6 +5,7 @@ import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
+import io.borough.impl.codec.BusTypes;
 import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.impl.http.route.PassedHeaders;
 import io.borough.impl.intercept.TraceHeaders;
@@ -171,6 +172,9 @@ public final class RequestRoute {
     String method = methodOf(target);
     if (method != null) {
       payload.headers().set(ServiceActor.METHOD, method);
+    }
+    if (payload.headers().contains(ServiceActor.METHOD) && !exchange.isOperator()) {
+      payload.headers().set(BusTypes.OUTSIDE, "true");
     }
     TraceHeaders.forward(exchange.request().headers(), payload.headers()); // also when this node has no tracer
     exchange.mayWrite();

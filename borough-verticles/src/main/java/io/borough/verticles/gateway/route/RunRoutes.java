@@ -81,13 +81,23 @@ public final class RunRoutes {
       throw ErrorCode.INVALID_ARGUMENT.failure("parameter \"state\": must be one of " + STATES);
     }
     JsonArray runs = new JsonArray();
-    new Page(exchange, target, state, (name, run) -> Future.succeededFuture(runs.add(run.put("partition", name))))
+    new Page(exchange, target, state,
+        (name, run) -> Future.succeededFuture(runs.add(shown(exchange, run).put("partition", name))))
         .walk().map(next -> withNext(JsonObject.of("runs", runs), next))
         .onSuccess(page -> {
           if (exchange.isOpen()) {
             responses.send(exchange, HttpResponses.JSON, page);
           }
         }).onFailure(exchange::fail);
+  }
+
+  private static JsonObject shown(HttpExchange exchange, JsonObject run) {
+    for (String field : List.of("failure", "blockedBy")) {
+      if (!exchange.isOperator() && run.getValue(field) instanceof JsonObject failure) {
+        failure.put("message", RunJson.refusal(failure).toJson().getString("message"));
+      }
+    }
+    return run;
   }
 
   void result(HttpExchange exchange, PartitionRoutes.Target target) {
@@ -147,7 +157,7 @@ public final class RunRoutes {
   }
 
   private static JsonObject refusalOf(String partition, Throwable cause) {
-    JsonObject error = Failures.of(cause).toJson();
+    JsonObject error = Failures.toJsonWithMessage(Failures.of(cause)); // only operators give orders
     return JsonObject.of("partition", partition, "reason", error.getString("code"),
         "message", error.getString("message"));
   }

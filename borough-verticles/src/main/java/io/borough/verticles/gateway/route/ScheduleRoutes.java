@@ -22,6 +22,8 @@ final class ScheduleRoutes {
           JsonObject json = schedule.toJson();
           if (!exchange.allows(Permission.READ)) { // a failure may quote stored values
             json.remove("failure");
+          } else {
+            json.put("failure", exchange.shownCause(schedule.failure()));
           }
           return json;
         });

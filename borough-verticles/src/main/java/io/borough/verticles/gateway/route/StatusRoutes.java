@@ -73,7 +73,7 @@ public final class StatusRoutes {
   }
 
   Future<JsonObject> failures(HttpExchange exchange) {
-    return node.survey().gather().map(status -> CallsJson.failures(status, exchange::allows));
+    return node.survey().gather().map(status -> CallsJson.failures(status, exchange::allows, exchange::shownCause));
   }
 
   void events(HttpExchange exchange) {

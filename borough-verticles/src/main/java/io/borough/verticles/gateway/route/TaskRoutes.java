@@ -22,7 +22,8 @@ final class TaskRoutes {
   void list(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
     ListRoutes.page(exchange, target,
-        limit -> node.partition(target.partition(), exchange.remainingMs()).tasks(after, limit), TaskRoutes::json);
+        limit -> node.partition(target.partition(), exchange.remainingMs()).tasks(after, limit),
+        task -> json(task, exchange));
   }
 
   void cancel(HttpExchange exchange, PartitionRoutes.Target target) {
@@ -51,10 +52,10 @@ final class TaskRoutes {
     });
   }
 
-  private static JsonObject json(TaskInfo task) {
+  private static JsonObject json(TaskInfo task, HttpExchange exchange) {
     JsonObject shown = new JsonObject().put("key", task.key()).put("name", task.name()).put("id", task.id())
         .put("state", task.state().name()).put("started", task.started().toString());
     return task.failures() == 0 ? shown : shown.put("next", task.next().toString()).put("failures", task.failures())
-        .put("lastFailure", task.lastFailure()).put("stuck", task.isStuck());
+        .put("lastFailure", exchange.shownCause(task.lastFailure())).put("stuck", task.isStuck());
   }
 }

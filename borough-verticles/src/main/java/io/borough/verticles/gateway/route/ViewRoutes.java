@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Serves the state, the rows and the totals of views. The target's partition is the one that stores the view, so a
@@ -51,6 +52,11 @@ public final class ViewRoutes {
     return Views.partitionOf(name == null ? "" : name);
   }
 
+  /** The key and the message of a failure may quote a value. */
+  private static UnaryOperator<String> causesFor(HttpExchange exchange) {
+    return exchange.allows(Permission.READ) ? exchange::shownCause : null;
+  }
+
   private static String nameOf(PartitionRoutes.Target target) {
     return target.partition().substring(Views.partitionOf("").length());
   }
@@ -63,14 +69,14 @@ public final class ViewRoutes {
     ByteEncoding encoding = target.parameters().encoding();
     target.parameters().end();
     answer(exchange, node.views().list(nameOf(target)).map(views -> new JsonArray(views.stream()
-        .map(view -> ViewJson.of(view, encoding, exchange.allows(Permission.READ))).toList()).toBuffer()));
+        .map(view -> ViewJson.of(view, encoding, causesFor(exchange))).toList()).toBuffer()));
   }
 
   void info(HttpExchange exchange, PartitionRoutes.Target target) {
     ByteEncoding encoding = target.parameters().encoding();
     target.parameters().end();
     answer(exchange, viewOf(exchange, target).info()
-        .map(view -> ViewJson.of(view, encoding, exchange.allows(Permission.READ)).toBuffer()));
+        .map(view -> ViewJson.of(view, encoding, causesFor(exchange)).toBuffer()));
   }
 
   private void answer(HttpExchange exchange, Future<Buffer> json) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Writes what the nodes have reported of the application's methods and tasks. */
@@ -32,21 +33,23 @@ public final class CallsJson {
    * Returns the fields of {@code GET /calls/failures}.
    *
    * @param allows tells whether the client has a permission for a partition
+   * @param causes gives what the client sees of the text of an exception
    */
-  public static JsonObject failures(ClusterStatus status, BiPredicate<Permission, String> allows) {
+  public static JsonObject failures(ClusterStatus status, BiPredicate<Permission, String> allows,
+      UnaryOperator<String> causes) {
     return JsonObject.of("missing", missing(status),
-        "failures", readable(status, allows, figures -> figures.calls().failures()),
-        "handlerFailures", readable(status, allows,
+        "failures", readable(status, allows, causes, figures -> figures.calls().failures()),
+        "handlerFailures", readable(status, allows, causes,
             figures -> figures.traffic() == null ? List.of() : figures.traffic().lastFailures()));
   }
 
   private static JsonArray readable(ClusterStatus status, BiPredicate<Permission, String> allows,
-      Function<StatusReply, List<FailedCall>> failures) {
+      UnaryOperator<String> causes, Function<StatusReply, List<FailedCall>> failures) {
     return new JsonArray(reporting(status).stream()
         .flatMap(node -> failures.apply(node.figures()).stream().map(call -> Map.entry(node.nodeId(), call)))
         .filter(each -> allows.test(Permission.READ, each.getValue().partition()))
         .sorted(Comparator.comparingLong(each -> -each.getValue().timeMs()))
-        .map(each -> of(each.getValue()).put("node", each.getKey())).toList());
+        .map(each -> of(each.getValue(), causes).put("node", each.getKey())).toList());
   }
 
   private static List<NodeReport> reporting(ClusterStatus status) {
@@ -63,10 +66,10 @@ public final class CallsJson {
         .put("failures", figures.failures()).put("latency", StatusJson.of(figures.latency()));
   }
 
-  private static JsonObject of(FailedCall call) {
+  private static JsonObject of(FailedCall call, UnaryOperator<String> causes) {
     return of(call.method()).put("partition", call.partition())
         .put("time", Instant.ofEpochMilli(call.timeMs()).toString()).put("exception", call.exception())
-        .put("message", call.message()).put("at", call.place());
+        .put("message", causes.apply(call.message())).put("at", call.place());
   }
 
   private static JsonObject of(CalledMethod method) {

@@ -13,6 +13,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** The JSON of views, and of their rows and totals. */
@@ -22,27 +23,27 @@ public final class ViewJson {
   /**
    * Returns a view's state.
    *
-   * @param withContent whether the client may see the key and the message of a failure, which may quote a value
+   * @param causes gives what the client sees of a failure's message; null if it may see neither that nor the key
    */
-  public static JsonObject of(ViewInfo view, ByteEncoding encoding, boolean withContent) {
+  public static JsonObject of(ViewInfo view, ByteEncoding encoding, UnaryOperator<String> causes) {
     JsonObject json = new JsonObject().put("name", view.name()).put("version", view.version())
         .put("servedVersion", view.servedVersion()).put("partitions", view.partitions())
         .put("state", view.state().name()).put("lagMs", view.lag().toMillis()).put("node", view.node());
     if (view.failure() != null) {
-      json.put("failure", of(view.failure(), encoding, withContent).put("attempts", view.failure().attempts()));
+      json.put("failure", of(view.failure(), encoding, causes).put("attempts", view.failure().attempts()));
     }
     if (view.skipped() > 0) {
-      json.put("skipped", view.skipped()).put("lastSkipped", of(view.lastSkipped(), encoding, withContent));
+      json.put("skipped", view.skipped()).put("lastSkipped", of(view.lastSkipped(), encoding, causes));
     }
     return json;
   }
 
-  private static JsonObject of(ViewInfo.Failure failure, ByteEncoding encoding, boolean withContent) {
+  private static JsonObject of(ViewInfo.Failure failure, ByteEncoding encoding, UnaryOperator<String> causes) {
     JsonObject json = new JsonObject().put("partition", failure.partition());
-    if (withContent) {
+    if (causes != null) {
       Buffer key = Buffer.buffer();
       encoding.appendJson(key, failure.key());
-      json.put("key", Json.decodeValue(key, String.class)).put("message", failure.message());
+      json.put("key", Json.decodeValue(key, String.class)).put("message", causes.apply(failure.message()));
     }
     return json;
   }

@@ -20,29 +20,31 @@ class EntityTagsTest {
 
   @Test
   void aSingleRevisionIsExpected() {
-    assertThat(parse("\"17\"").onlyRevision()).hasValue(17);
-    assertThat(parse(" \"9223372036854775807\" ").onlyRevision()).hasValue(Long.MAX_VALUE);
+    assertThat(parse("\"17\"").onlyRevision("a-1f")).hasValue(17);
+    assertThat(parse("\"17-1f\"").onlyRevision("a-1f")).hasValue(17);
+    assertThat(parse(" \"9223372036854775807\" ").onlyRevision("a-1f")).hasValue(Long.MAX_VALUE);
   }
 
   /** "0" would mean "must be absent" to a compare-and-put: a write that should be refused would go through. */
   @ParameterizedTest
   @ValueSource(strings = {"\"0\"", "\"017\"", "\"-1\"", "\"\"", "\"abc\"", "W/\"17\"", "\"9223372036854775808\"",
-      "\"1 7\""})
+      "\"1 7\"", "\"17-2e\"", "\"17-\"", "\"0-1f\""})
   void aTagOfAnotherFormIsOfNothing(String tag) {
     if (tag.contains(" ")) {
       assertThatThrownBy(() -> parse(tag)).isInstanceOf(BoroughException.class);
     } else {
-      assertThat(parse(tag).onlyRevision()).isEmpty();
-      assertThat(parse(tag).hasStrong(17)).isFalse();
+      assertThat(parse(tag).onlyRevision("a-1f")).isEmpty();
+      assertThat(parse(tag).hasRevision("a-1f", 17)).isFalse();
     }
   }
 
   @Test
   void aListMatchesAnyOfItsTags() {
     EntityTags tags = parse("\"1\" , W/\"2\",\"3\"", "\"4\"");
-    assertThat(tags.onlyRevision()).isEmpty();
-    assertThat(List.of(1L, 2L, 3L, 4L, 5L)).map(tags::hasStrong).containsExactly(true, false, true, true, false);
-    assertThat(tags.hasWeakOrStrong(2)).isTrue();
+    assertThat(tags.onlyRevision("a-1f")).isEmpty();
+    assertThat(List.of(1L, 2L, 3L, 4L, 5L)).map(revision -> tags.hasRevision("a-1f", revision))
+        .containsExactly(true, false, true, true, false);
+    assertThat(tags.hasWeakOrStrong("\"2\"")).isTrue();
   }
 
   @Test
@@ -52,7 +54,7 @@ class EntityTagsTest {
 
   @Test
   void theAsteriskMatchesAll() {
-    assertThat(parse("*").hasStrong(5)).isTrue();
+    assertThat(parse("*").hasRevision("a-1f", 5)).isTrue();
     assertThat(EntityTags.parse("If-Match", List.of())).isNull();
   }
 

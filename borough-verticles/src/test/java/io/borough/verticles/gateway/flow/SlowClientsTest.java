@@ -58,7 +58,7 @@ class SlowClientsTest {
     ConnectionTracker connections = new ConnectionTracker(10, 0, Long.MAX_VALUE, null, Ticker.SYSTEM);
     OpenExchanges exchanges =
         new OpenExchanges(vertx, new GatewayMetrics(null, "node-1"), connections, new AuditLog(Ticker.SYSTEM),
-            new HttpLoad(failure -> { }), Ticker.SYSTEM);
+            new HttpLoad(failure -> { }), Ticker.SYSTEM, () -> null);
     return on(() -> vertx.createHttpServer().connectionHandler(connections::opened)
         .requestHandler(request -> answer.accept(exchanges.begin(request, 60_000)))
         .listen(0, "127.0.0.1").map(HttpServer::actualPort));

@@ -66,7 +66,7 @@ class UnreadResponsesTest {
   private int listen(Consumer<HttpExchange> answer) {
     OpenExchanges exchanges =
         new OpenExchanges(vertx, new GatewayMetrics(null, "node-1"), connections, new AuditLog(Ticker.SYSTEM),
-            new HttpLoad(failure -> { }), Ticker.SYSTEM);
+            new HttpLoad(failure -> { }), Ticker.SYSTEM, () -> null);
     return await(Future.<HttpServer>future(bound -> context.runOnContext(now -> vertx.createHttpServer()
         .connectionHandler(connections::opened)
         .requestHandler(request -> {

@@ -52,9 +52,8 @@ public final class BridgeTickets {
     }
     headers.fieldNames().removeIf(BusRequest.PARTITION::equalsIgnoreCase); // also by letters that the bus tells apart
     headers.put(BusRequest.PARTITION, partition);
-    if (user != null) {
-      headers.put(HEADER, ticket(base64(user.name().getBytes(StandardCharsets.UTF_8)), to.address(), partition));
-    }
+    String name = user == null ? "" : user.name();
+    headers.put(HEADER, ticket(base64(name.getBytes(StandardCharsets.UTF_8)), to.address(), partition));
     message.put("headers", headers);
     return true;
   }
@@ -64,7 +63,7 @@ public final class BridgeTickets {
     return header != null || pattern.endsWith("*") ? header : pattern;
   }
 
-  /** Returns the principal of a ticket; null without a ticket. Throws when this process has not made the ticket. */
+  /** Returns the principal of a ticket; null for nobody. Throws when this process has not made the ticket. */
   static Principal principalOf(String ticket, String address, String partition) {
     if (ticket == null) {
       return null;
@@ -74,7 +73,8 @@ public final class BridgeTickets {
         ticket(name, address, partition).getBytes(StandardCharsets.UTF_8))) {
       throw ErrorCode.UNAUTHORIZED.failure("the header " + HEADER + " is not from a bridge of this process");
     }
-    return Principal.of(new String(Base64.getUrlDecoder().decode(name), StandardCharsets.UTF_8));
+    return name.isEmpty() ? null
+        : Principal.of(new String(Base64.getUrlDecoder().decode(name), StandardCharsets.UTF_8));
   }
 
   private static String ticket(String encodedName, String address, String partition) {

@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.codec.ServiceExceptions;
+import io.borough.impl.log.HiddenCauses;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.bus.MessageInternals;
@@ -87,6 +88,11 @@ record ExposedDialect(BusHost host, EventBus bus, String pattern, BusOptions set
 
   /** Returns what a service has failed with, if the sender gets that in the place of the status and JSON; or null. */
   ReplyException ownFailure(Message<?> message, BoroughException failure) {
+    if (message.headers().contains(BridgeTickets.HEADER)
+        && ServiceExceptions.ofRefusal(failure, bus, false) instanceof ReplyException own) {
+      // A generated handler makes one from any exception, whose text is not for a page.
+      return new ReplyException(own.failureType(), own.failureCode(), HiddenCauses.hide(own.toString()));
+    }
     // Only the option tells that a sender in another process has the codec of the exception.
     return ServiceExceptions.ofRefusal(failure, bus,
         settings.isGeneratedProxies() || !MessageInternals.isRemote(message));

@@ -172,6 +172,11 @@ public final class PartitionClient implements Partition {
     return blob(key, BlobClient::info);
   }
 
+  /** Returns the id of the cluster; null while the node knows no ring. */
+  public String clusterId() {
+    return calls.clusterWithCauses();
+  }
+
   /**
    * Stores a blob if the key's revision, or 0, is accepted at the upload's end; else {@code REVISION_MISMATCH}.
    *

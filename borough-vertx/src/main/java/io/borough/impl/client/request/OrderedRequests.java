@@ -6,7 +6,6 @@ import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.error.Failures;
-import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -52,9 +51,6 @@ public final class OrderedRequests {
     this.options = new RequestOptions(given);
     if (!given.hasTimeout()) {
       options.setTimeoutMs(DEFAULT_TIMEOUT_MS);
-    }
-    if (given.inheritsPrincipal()) {
-      options.setPrincipal(ContextPrincipal.current());
     }
   }
 

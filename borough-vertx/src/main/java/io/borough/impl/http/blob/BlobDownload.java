@@ -14,22 +14,26 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** The response to a GET or HEAD of a blob, with its conditions and its range, for the gateway and for applications. */
 public final class BlobDownload {
   private final HttpServerRequest request;
+  private final Supplier<String> clusterIds; // is asked after a read, by which a node has learned its ring
   private final EntityTags ifMatch; // null when absent, as the next
   private final EntityTags ifNoneMatch;
   private BlobInfo blob;
+  private String clusterId;
   private ByteRange range; // null for the whole blob
 
   /** Reads a request's conditions, and throws {@code INVALID_ARGUMENT} for a malformed one. */
-  public BlobDownload(HttpServerRequest request) {
-    this(request, EntityTags.parse("If-Match", request.headers().getAll(HttpHeaders.IF_MATCH)));
+  public BlobDownload(HttpServerRequest request, Supplier<String> clusterIds) {
+    this(request, clusterIds, EntityTags.parse("If-Match", request.headers().getAll(HttpHeaders.IF_MATCH)));
   }
 
-  public BlobDownload(HttpServerRequest request, EntityTags ifMatch) {
+  public BlobDownload(HttpServerRequest request, Supplier<String> clusterIds, EntityTags ifMatch) {
     this.request = request;
+    this.clusterIds = clusterIds;
     this.ifMatch = ifMatch;
     this.ifNoneMatch = EntityTags.parse("If-None-Match", request.headers().getAll(HttpHeaders.IF_NONE_MATCH));
   }
@@ -45,8 +49,8 @@ public final class BlobDownload {
       return read(partition, key);
     }
     return partition.blobInfo(key).compose(found -> {
-      blob = found;
-      range = found == null || request.method() == HttpMethod.HEAD ? null : ByteRange.of(request.headers(), found);
+      note(found);
+      range = found == null || request.method() == HttpMethod.HEAD ? null : askedRange();
       return hasBody() ? read(partition, key) : withoutBody();
     });
   }
@@ -54,8 +58,8 @@ public final class BlobDownload {
   private Future<BlobStream> read(Partition partition, Buffer key) {
     return (range == null ? partition.getBlob(key) : partition.getBlob(key, range.offset(), range.length()))
         .compose(body -> {
-          blob = body == null ? null : new BlobInfo(body.length(), body.revision(), body.expiresAt());
-          if (hasBody() && (range == null || range.equals(ByteRange.of(request.headers(), blob)))) {
+          note(body == null ? null : new BlobInfo(body.length(), body.revision(), body.expiresAt()));
+          if (hasBody() && (range == null || range.equals(askedRange()))) {
             return Future.succeededFuture(body);
           }
           if (body != null) {
@@ -66,17 +70,32 @@ public final class BlobDownload {
         });
   }
 
+  private void note(BlobInfo found) {
+    blob = found;
+    clusterId = clusterIds.get();
+  }
+
+  private String tag() {
+    return EntityTags.of(clusterId, blob.revision());
+  }
+
+  private ByteRange askedRange() {
+    return ByteRange.of(request.headers(), blob, tag());
+  }
+
   private boolean hasBody() {
     return blob != null && matches() && !isCached() && request.method() == HttpMethod.GET
         && !ByteRange.UNSATISFIABLE.equals(range);
   }
 
+  /** A range continues a copy, which may be of another cluster. */
   private boolean matches() {
-    return ifMatch == null || ifMatch.hasStrong(blob.revision());
+    return ifMatch == null || (request.headers().contains("Range") ? ifMatch.hasStrong(tag())
+        : ifMatch.hasRevision(clusterId, blob.revision()));
   }
 
   private boolean isCached() {
-    return ifNoneMatch != null && ifNoneMatch.hasWeakOrStrong(blob.revision());
+    return ifNoneMatch != null && ifNoneMatch.hasWeakOrStrong(tag());
   }
 
   private Future<BlobStream> withoutBody() {
@@ -95,13 +114,13 @@ public final class BlobDownload {
   /** Answers on a server that compresses a whole blob for this request, or on one that does not. */
   public void answer(String contentType, boolean compresses) {
     // A cache finds the copy that a 304 confirms by the form of its tag.
-    boolean weak = compresses && (isCached() ? !ifNoneMatch.hasStrong(blob.revision()) : hasBody() && range == null);
+    boolean weak = compresses && (isCached() ? !ifNoneMatch.hasStrong(tag()) : hasBody() && range == null);
     if (compresses && (hasBody() ? !weak : request.version() == HttpVersion.HTTP_2)) {
       // A range is one of the stored bytes, and HTTP/2 would call a bare head compressed. Vert.x removes this header.
       request.response().putHeader(HttpHeaders.CONTENT_ENCODING, HttpHeaders.IDENTITY);
     }
     HttpServerResponse response = request.response()
-        .putHeader(HttpHeaders.ETAG, (weak ? "W/" : "") + EntityTags.of(blob.revision()))
+        .putHeader(HttpHeaders.ETAG, (weak ? "W/" : "") + tag())
         .putHeader(HttpHeaders.ACCEPT_RANGES, "bytes");
     if (blob.expiresAt() != null) {
       response.putHeader("Borough-Expires", blob.expiresAt().toString());

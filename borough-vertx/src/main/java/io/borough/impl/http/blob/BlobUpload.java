@@ -33,7 +33,7 @@ public final class BlobUpload {
   }
 
   /** Gives a response the entity tag of a revision, unless that is null. Returns the response. */
-  public static HttpServerResponse tag(HttpServerResponse response, Long revision) {
-    return revision == null ? response : response.putHeader(HttpHeaders.ETAG, EntityTags.of(revision));
+  public static HttpServerResponse tag(HttpServerResponse response, String clusterId, Long revision) {
+    return revision == null ? response : response.putHeader(HttpHeaders.ETAG, EntityTags.of(clusterId, revision));
   }
 }

@@ -24,10 +24,10 @@ record ByteRange(long offset, long length) {
    * Returns the range of a GET, or null for the whole blob. That is also the answer to an {@code If-Range} of another
    * blob, to a malformed header, and to several ranges.
    */
-  static ByteRange of(MultiMap headers, BlobInfo blob) {
+  static ByteRange of(MultiMap headers, BlobInfo blob, String tag) {
     String header = String.join(",", headers.getAll("Range"));
     if (!header.regionMatches(true, 0, UNIT, 0, UNIT.length())
-        || !headers.getAll("If-Range").stream().allMatch(EntityTags.of(blob.revision())::equals)) {
+        || !headers.getAll("If-Range").stream().allMatch(tag::equals)) {
       return null;
     }
     List<ByteRange> asked = Arrays.stream(header.substring(UNIT.length()).split(",")).filter(text -> !text.isBlank())

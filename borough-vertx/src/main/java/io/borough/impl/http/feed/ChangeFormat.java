@@ -3,8 +3,10 @@ package io.borough.impl.http.feed;
 import io.borough.Change;
 import io.borough.ChangeOptions;
 import io.borough.impl.client.feed.DeclaredFeed;
+import io.borough.impl.log.HiddenCauses;
 import io.vertx.core.buffer.Buffer;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 
 /** Which changes a feed's response has, and how each is written as a JSON object. Immutable. */
 public abstract class ChangeFormat {
@@ -22,7 +24,12 @@ public abstract class ChangeFormat {
 
   /** Returns the format of the decoded keys and values of one declaration. */
   public static ChangeFormat declared(DeclaredFeed<?, ?> feed) {
-    return new DeclaredFormat<>(feed);
+    return declared(feed, HiddenCauses::hide);
+  }
+
+  /** Returns that format with a function that gives what the client sees of the reason why a row is unreadable. */
+  public static ChangeFormat declared(DeclaredFeed<?, ?> feed, UnaryOperator<String> causes) {
+    return new DeclaredFormat<>(feed, causes);
   }
 
   /** Returns the options of a feed whose changes this format can write. Throws when there is no such feed. */

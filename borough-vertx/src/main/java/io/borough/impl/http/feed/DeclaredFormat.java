@@ -11,6 +11,7 @@ import io.borough.impl.error.Failures;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
 import java.util.HexFormat;
+import java.util.function.UnaryOperator;
 
 /**
  * Writes the changes of a declared value or table, with keys and values in the JSON of a service's results.
@@ -23,9 +24,11 @@ import java.util.HexFormat;
  */
 final class DeclaredFormat<K, V> extends ChangeFormat {
   private final DeclaredFeed<K, V> feed;
+  private final UnaryOperator<String> causes;
 
-  DeclaredFormat(DeclaredFeed<K, V> feed) {
+  DeclaredFormat(DeclaredFeed<K, V> feed, UnaryOperator<String> causes) {
     this.feed = feed;
+    this.causes = causes;
   }
 
   @Override
@@ -48,7 +51,7 @@ final class DeclaredFormat<K, V> extends ChangeFormat {
       key = jsonOf(feed.keyOf(change), feed.keys());
       value = jsonOf(feed.valueOf(change), feed.values());
     } catch (RuntimeException e) {
-      problem = Failures.messageOf(e);
+      problem = causes.apply(Failures.messageOf(e));
     }
     boolean unreadable = problem != null && change.kind() == Kind.PUT; // a row is removed by its sortKey alone
     out.appendString("{\"kind\":\"" + (unreadable ? "unreadable" : kindOf(change)) + "\"");

@@ -3,7 +3,6 @@ package io.borough.impl.http.feed;
 import io.borough.Change;
 import io.borough.ChangeCursor;
 import io.borough.error.BoroughException;
-import io.borough.impl.error.Failures;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 
@@ -94,7 +93,7 @@ final class FeedText {
   void appendFailure(Buffer out, BoroughException failure, ChangeCursor cursor) {
     framing.begin(out, "failure", true);
     out.appendString("\"code\":\"" + failure.code() + "\",\"number\":" + failure.code().number() + ",\"message\":");
-    JsonField.appendString(out, Failures.messageOf(failure));
+    JsonField.appendString(out, failure.toJson().getString("message"));
     end(out, cursor);
   }
 

@@ -23,6 +23,7 @@ public final class ClientBytes extends PullStream<Buffer, ClientBytes> {
   private int added; // since the last fetch
   private boolean fetching;
   private boolean complete;
+  private BoroughException cutOff; // takes the place of the end; null for none
 
   private record Chunk(Buffer bytes, Future<Void> allowed) {}
 
@@ -60,6 +61,12 @@ public final class ClientBytes extends PullStream<Buffer, ClientBytes> {
     deliver();
   }
 
+  /** Fails the stream when its reader has taken all that has arrived. */
+  public void failAtEnd(BoroughException cause) {
+    cutOff = cause;
+    complete();
+  }
+
   /** Fails the stream, unless its reader has seen the end. */
   public void fail(BoroughException cause) {
     emitFailure(cause);
@@ -86,7 +93,9 @@ public final class ClientBytes extends PullStream<Buffer, ClientBytes> {
     if (!arrived.isEmpty() || !isWanted()) {
       return;
     }
-    if (complete) {
+    if (cutOff != null) {
+      fail(cutOff);
+    } else if (complete) {
       emitEnd();
     } else if (!fetching) {
       fetching = true;

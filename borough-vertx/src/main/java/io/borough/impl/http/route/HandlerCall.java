@@ -3,9 +3,11 @@ package io.borough.impl.http.route;
 import io.borough.Borough;
 import io.borough.Exchange;
 import io.borough.Payload;
+import io.borough.ServiceActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.HandlerTraffic;
+import io.borough.impl.codec.BusTypes;
 import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.flow.Sources;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -59,6 +61,9 @@ public final class HandlerCall {
     options.getHeaders().names().forEach(payload.headers()::remove); // the application's headers win
     exchange.parameters().forEach((name, value) -> pass("Borough-Param-" + name, value));
     pass("Borough-Query", request.query());
+    if (options.getHeaders().contains(ServiceActor.METHOD)) {
+      pass(BusTypes.OUTSIDE, "true");
+    }
   }
 
   private void pass(String header, String value) {

@@ -8,6 +8,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.service.ServiceDescription;
+import io.borough.impl.codec.BusTypes;
 import io.borough.impl.codec.JsonLimits;
 import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.encoding.JsonText;
@@ -171,7 +172,7 @@ public final class ServiceRoute {
     String method = chosen.name();
     requireRecords(chosen, arguments);
     Payload call = Payload.of(chosen.arguments().isEmpty() ? null : arguments); // an actor may take {} as an argument
-    call.headers().set(ServiceActor.METHOD, method);
+    call.headers().set(ServiceActor.METHOD, method).set(BusTypes.OUTSIDE, "true");
     boolean shared = ServiceDescription.isShared(service, method);
     return borough.request(partition, call, new RequestOptions(options).setRead(shared))
         .recover(cause -> shared && ActorCalls.answersNoRead(cause)

@@ -21,7 +21,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.WebSocketFrame;
 import io.vertx.core.json.JsonObject;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -50,7 +49,6 @@ public final class SocketRoute {
   private final CloseFrameGuard guard;
   private final OversizeGuard oversize;
   private final HandlerCall call;
-  private final Set<Short> endCodes; // by which the client ends the request's stream normally
   private final boolean exchanges; // the messages are the items of an exchange
   private final ClientReads reads;
   private final ClientBytes received;
@@ -66,13 +64,12 @@ public final class SocketRoute {
   private Future<Void> lastWrite = Future.succeededFuture();
 
   private SocketRoute(Context context, ServerWebSocket socket, CloseFrameGuard guard, OversizeGuard oversize,
-      ClientReads reads, HandlerCall call, Set<Short> endCodes, boolean exchanges) {
+      ClientReads reads, HandlerCall call, boolean exchanges) {
     this.context = context;
     this.socket = socket;
     this.guard = guard;
     this.oversize = oversize;
     this.call = call;
-    this.endCodes = endCodes;
     this.exchanges = exchanges;
     this.reads = reads;
     this.received = new ClientBytes(context, taken -> {
@@ -83,21 +80,15 @@ public final class SocketRoute {
 
   /** Accepts a WebSocket. Fails, or throws, with what the exchange has to answer instead. */
   public static Future<Void> serve(RouteExchange exchange, HandlerCall call) {
-    return accept(exchange, call, Set.of(NORMAL, GOING_AWAY), false);
-  }
-
-  /** Does what {@link #serve} does, but takes the messages of a client that goes away for cut off. */
-  public static Future<Void> serveUpload(RouteExchange exchange, HandlerCall call) {
-    return accept(exchange, call, Set.of(NORMAL), false);
+    return accept(exchange, call, false);
   }
 
   /** Does what {@link #serve} does, with an exchange in place of one request. */
   public static Future<Void> serveExchange(RouteExchange exchange, HandlerCall call) {
-    return accept(exchange, call, Set.of(NORMAL, GOING_AWAY), true);
+    return accept(exchange, call, true);
   }
 
-  private static Future<Void> accept(RouteExchange exchange, HandlerCall call, Set<Short> endCodes,
-      boolean exchanges) {
+  private static Future<Void> accept(RouteExchange exchange, HandlerCall call, boolean exchanges) {
     HttpServerRequest request = exchange.request();
     if (!request.canUpgradeToWebSocket()) {
       throw ErrorCode.INVALID_ARGUMENT.failure("this path takes only a WebSocket, over HTTP/1.1");
@@ -112,7 +103,7 @@ public final class SocketRoute {
     return request.toWebSocket()
         .onSuccess(socket -> {
           SocketPings.start(NettyChannels.of(request.connection()), reads::frameKept);
-          new SocketRoute(exchange.context(), socket, guard, oversize, reads, call, endCodes, exchanges).begin();
+          new SocketRoute(exchange.context(), socket, guard, oversize, reads, call, exchanges).begin();
         })
         .onFailure(refused -> { // the client may ask again
           NettyChannels.remove(request.connection(), oversize);
@@ -153,7 +144,9 @@ public final class SocketRoute {
 
   private void receive(WebSocketFrame frame) {
     if (frame.isClose()) {
-      if (isClosedInOrder() && !inMessage) {
+      if (isClosedInOrder() && isCutOff()) {
+        received.failAtEnd(StreamCopy.clientLeft());
+      } else if (isClosedInOrder() && !inMessage) {
         received.complete();
       } else {
         over.tryComplete();
@@ -214,7 +207,12 @@ public final class SocketRoute {
 
   private boolean isClosedInOrder() {
     Short code = socket.closeStatusCode();
-    return guard.hasClientClosedFirst() && code != null && endCodes.contains(code);
+    return guard.hasClientClosedFirst() && code != null && (code == NORMAL || code == GOING_AWAY);
+  }
+
+  /** A page that is closed may have meant to send more. In an exchange each item counts by itself. */
+  private boolean isCutOff() {
+    return !exchanges && socket.closeStatusCode() == GOING_AWAY;
   }
 
   private void failed(Throwable cause) {
@@ -238,7 +236,9 @@ public final class SocketRoute {
     if (isClosedInOrder() && !over.future().isComplete()) {
       long timer = Contexts.setTimer(context, hasSent ? LINGER_MS : EMPTY_LINGER_MS, late -> over.tryComplete());
       over.future().onComplete(ended -> context.owner().cancelTimer(timer));
-      call.sent().onComplete(read -> over.tryComplete());
+      if (!isCutOff() || !hasSent) { // otherwise the future fails before the handler has read the messages
+        call.sent().onComplete(read -> over.tryComplete());
+      }
     } else {
       over.tryComplete();
     }
@@ -295,9 +295,9 @@ public final class SocketRoute {
   }
 
   private void close(BoroughException failure) {
-    JsonObject json = failure.toJson();
-    String reason = (json.getString("code") + ": " + json.getString("message")).replaceAll("[^ -~]", "?");
     if (over.tryComplete() && !socket.isClosed()) {
+      JsonObject json = failure.toJson();
+      String reason = (json.getString("code") + ": " + json.getString("message")).replaceAll("[^ -~]", "?");
       socket.close((short) (FAILED + failure.httpStatus()),
           reason.substring(0, Math.min(reason.length(), MAX_REASON_BYTES)));
     }

@@ -171,7 +171,7 @@ public final class QueueWalks {
   /** Triggers get half of the slots. A request without a slot takes one of the longest queue, if that is fairer. */
   private void slots(int most) {
     RequestSlots slots = new RequestSlots(new RequestLimit(most, 0));
-    TakenRequests taken = new TakenRequests(slots, new ReplyMemory(null, ticker), ticker.environment());
+    TakenRequests taken = new TakenRequests(slots, new ReplyMemory(null, ticker), ticker.environment(), () -> "node");
     List<Line> lines = Stream.generate(() -> new Line(taken)).limit(random.nextInt(2, 8)).toList();
     Supplier<Stream<TurnRequest>> held = () -> lines.stream().flatMap(line -> line.requests.stream());
     for (int step = 0; step < STEPS / 2; step++) {

@@ -88,10 +88,10 @@ public record GatewayResponse(int status, MultiMap headers, BodyStream body) {
     return number(headers.get(REVISION), REVISION);
   }
 
-  /** Returns the revision of the value that was read. */
+  /** Returns the revision of the value that was read, with which its tag begins. */
   public long entityTag() throws CommandException {
     String tag = headers.get("ETag");
-    return number(tag == null ? null : tag.replace("\"", ""), "ETag");
+    return number(tag == null ? null : tag.replace("\"", "").replaceFirst("(?<=[0-9])-.*", ""), "ETag");
   }
 
   /**

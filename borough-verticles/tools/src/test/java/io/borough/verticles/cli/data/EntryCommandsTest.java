@@ -86,7 +86,7 @@ class EntryCommandsTest {
 
   @Test
   void getAsJsonHasKeyValueAndRevision() {
-    gateway.answering(response -> response.putHeader("ETag", "\"9007199254740993\"").end(Buffer.buffer(NOT_TEXT)));
+    gateway.answering(response -> response.putHeader("ETag", "\"9007199254740993-1f\"").end(Buffer.buffer(NOT_TEXT)));
     Run run = Run.of("get", "p", "aw", "--encoding", "base64", "-o", "json", "--url", gateway.url());
 
     assertThat(new JsonObject(run.out())).isEqualTo(

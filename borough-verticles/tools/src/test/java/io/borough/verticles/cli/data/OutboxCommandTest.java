@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OutboxCommandTest {
   private static final String READER = Tokens.create();
   private static final String OPERATOR = Tokens.create();
+  private static final String ADMIN = Tokens.create();
   private static final Set<String> OPEN = ConcurrentHashMap.newKeySet(); // receivers that take messages
 
   @TempDir
@@ -55,6 +56,7 @@ class OutboxCommandTest {
     Path tokens = folder.resolve("tokens");
     Tokens.append(tokens, Tokens.line(READER, new Grant("reader", Set.of(AccessRole.READER), List.of())));
     Tokens.append(tokens, Tokens.line(OPERATOR, new Grant("operator", Set.of(AccessRole.OPERATOR), List.of())));
+    Tokens.append(tokens, Tokens.line(ADMIN, Grant.ofEverything("admin")));
     cluster = new LocalCluster(folder.resolve("cluster"));
     node = cluster.add(cluster.options(0).setShards(1).setHttpPort(0)
         .setSecurity(new SecurityOptions().setTokensPath(tokens.toString())));
@@ -135,10 +137,11 @@ class OutboxCommandTest {
   }
 
   @Test
-  void aFailingMessageShowsItsFailureToReadersAndItsAgeInTheMetrics() {
+  void aFailingMessageShowsItsFailureToOperatorsWhoMayReadAndItsAgeInTheMetrics() {
     await(node.request("patient", Payload.of("broken"), new RequestOptions().setTimeoutMs(60_000)));
 
-    soon().until(() -> outbox(READER, "patient").out().contains("a secret bug"));
+    soon().until(() -> outbox(ADMIN, "patient").out().contains("a secret bug"));
+    assertThat(outbox(READER, "patient", "-o", "json").out()).contains("under the id").doesNotContain("a secret bug");
 
     assertThat(outbox(OPERATOR, "patient", "-o", "json").out()).contains("\"failures\":").doesNotContain("secret");
     String cursor = new JsonArray(ask("GET", "/partitions/patient/outbox?limit=1").body()).getJsonObject(0)

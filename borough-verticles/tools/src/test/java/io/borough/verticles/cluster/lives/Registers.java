@@ -84,7 +84,7 @@ final class Registers {
   }
 
   private static void noteRevision(String name, Register register, Answer answer, int atLeastMore) {
-    long revision = Long.parseLong(answer.etag().replace("\"", ""));
+    long revision = Long.parseLong(answer.etag().split("[\"-]")[1]);
     if (revision < register.revision + atLeastMore) {
       throw new WrongValue(name + " had revision " + register.revision + " and has " + revision + " now");
     }
