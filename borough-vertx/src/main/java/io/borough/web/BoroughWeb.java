@@ -425,7 +425,7 @@ public final class BoroughWeb {
    * socket may then be silent for any time.
    *
    * <pre>{@code
-   * router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
+   * router.get("/logs/:camera/socket").handler(BoroughWeb.uploadSocketHandler(borough, "log/:camera"));
    * }</pre>
    *
    * <p>Each text message is a line of the request's stream, and so one item. A reply of items or text is sent as one
@@ -439,12 +439,12 @@ public final class BoroughWeb {
    * @param partition as for {@link #blobHandler}
    * @return a handler for a GET route
    */
-  public static Handler<RoutingContext> socketHandler(Borough borough, String partition) {
-    return socketHandler(borough, partition, new RequestOptions());
+  public static Handler<RoutingContext> uploadSocketHandler(Borough borough, String partition) {
+    return uploadSocketHandler(borough, partition, new RequestOptions());
   }
 
   /**
-   * Does what {@link #socketHandler(Borough, String)} does, with other timeouts or further headers.
+   * Does what {@link #uploadSocketHandler(Borough, String)} does, with other timeouts or further headers.
    *
    * @param borough any node or client
    * @param partition as for {@link #blobHandler}
@@ -452,14 +452,14 @@ public final class BoroughWeb {
    * @return a handler for a GET route
    * @throws IllegalArgumentException when the options have an id or a principal, or are those of a read
    */
-  public static Handler<RoutingContext> socketHandler(Borough borough, String partition, RequestOptions options) {
+  public static Handler<RoutingContext> uploadSocketHandler(Borough borough, String partition, RequestOptions options) {
     return callHandler(borough, partition, patient(options), SocketRoute::serve);
   }
 
   /**
    * Returns a handler that connects a WebSocket with an {@link io.borough.Exchange}, so that the socket stays open when
    * the partition's leader moves, stops or dies, while the socket's own process lives; otherwise as {@link
-   * #socketHandler(Borough, String)}.
+   * #uploadSocketHandler(Borough, String)}.
    *
    * <pre>{@code
    * router.get("/logs/:camera/socket").handler(BoroughWeb.exchangeHandler(borough, "log/:camera"));

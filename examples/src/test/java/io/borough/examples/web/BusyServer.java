@@ -64,7 +64,7 @@ final class BusyServer {
     Borough borough = Borough.shared(vertx);
     Router router = Router.router(vertx);
     router.get("/exchange/:name").handler(BoroughWeb.exchangeHandler(borough, "log/:name"));
-    router.get("/socket/:name").handler(BoroughWeb.socketHandler(borough, "log/:name"));
+    router.get("/socket/:name").handler(BoroughWeb.uploadSocketHandler(borough, "log/:name"));
     router.post("/stream/:name").handler(BoroughWeb.streamHandler(borough, "log/:name"));
     router.post("/board/:method").handler(BoroughWeb.serviceHandler(borough, Board.class, "board/a"));
     router.get("/memory").handler(routing -> routing.end(usedBytes()));

@@ -131,7 +131,7 @@ class DefaultTimeoutsTest {
   @Test
   void eachRouteHasTheTimeoutThatItHasWithoutOptions() {
     assertDefault(30, "handler/", bySocket(BoroughWeb::exchangeHandler));
-    assertDefault(60, "handler/", bySocket(BoroughWeb::socketHandler));
+    assertDefault(60, "handler/", bySocket(BoroughWeb::uploadSocketHandler));
     assertDefault(60, "handler/", byStreamRoute(HttpMethod.GET));
     assertDefault(60, "handler/", byStreamRoute(HttpMethod.POST));
   }

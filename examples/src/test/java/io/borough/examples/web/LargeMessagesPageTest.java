@@ -97,7 +97,7 @@ class LargeMessagesPageTest {
     Router router = Router.router(vertx);
     router.get("/").handler(routing ->
         routing.response().putHeader("Content-Type", "text/html").end(PAGE.formatted(route, messages)));
-    router.get("/file").handler(BoroughWeb.socketHandler(borough, "lengths/file"));
+    router.get("/file").handler(BoroughWeb.uploadSocketHandler(borough, "lengths/file"));
     router.get("/items").handler(BoroughWeb.exchangeHandler(borough, "lengths/items"));
     browser.open("http://127.0.0.1:" + await(server.requestHandler(router).listen(0, "127.0.0.1")).actualPort());
   }

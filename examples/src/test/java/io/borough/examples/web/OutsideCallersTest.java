@@ -249,7 +249,7 @@ class OutsideCallersTest {
     router.post("/chosen/:method").handler(BodyHandler.create(false))
         .handler(BoroughWeb.serviceHandler(borough, Desk.class, routing -> "desk/chosen"));
     router.post("/logs/:name").handler(BoroughWeb.streamHandler(borough, "log/:name"));
-    router.get("/logs/:name").handler(BoroughWeb.socketHandler(borough, "log/:name"));
+    router.get("/logs/:name").handler(BoroughWeb.uploadSocketHandler(borough, "log/:name"));
     router.route("/blobs/:name").handler(BoroughWeb.blobHandler(borough, "files", ":name"));
     router.post("/feed").handler(routing -> FeedResponses.pipe(routing.request(), new ChangeOptions(), options -> {
       throw new IllegalArgumentException(SECRET);

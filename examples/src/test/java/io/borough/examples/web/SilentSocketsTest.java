@@ -67,7 +67,7 @@ class SilentSocketsTest {
       pipeline = NettyChannels.of(routing.request().connection()).pipeline();
       pipeline.channel().eventLoop().scheduleWithFixedDelay(this::check, 10, 10, TimeUnit.MILLISECONDS);
       routing.next();
-    }).handler(BoroughWeb.socketHandler(borough, "silent"));
+    }).handler(BoroughWeb.uploadSocketHandler(borough, "silent"));
     int port = await(vertx.createHttpServer(options).requestHandler(router).listen(0, "127.0.0.1")).actualPort();
     client = vertx.createWebSocketClient(new WebSocketClientOptions().setTryUsePerMessageCompression(true));
     ClientWebSocket socket = client.webSocket();

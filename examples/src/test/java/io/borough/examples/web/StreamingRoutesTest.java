@@ -141,7 +141,7 @@ class StreamingRoutesTest {
     // snippet: streaming-routes
     router.route("/media/:camera/:name").handler(BoroughWeb.blobHandler(borough, "media/:camera", ":name"));
     router.post("/logs/:camera").handler(BoroughWeb.streamHandler(borough, "log/:camera"));
-    router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
+    router.get("/logs/:camera/socket").handler(BoroughWeb.uploadSocketHandler(borough, "log/:camera"));
     router.route().failureHandler(BoroughWeb.failureHandler());
     // end
     // snippet: send-stream
