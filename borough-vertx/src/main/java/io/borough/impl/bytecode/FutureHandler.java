@@ -14,7 +14,7 @@ public final class FutureHandler {
 
   private FutureHandler() {}
 
-  /** {@return whether the handler has an effect that depends on the outcome; false if its code cannot be found} */
+  /** {@return whether the handler has an effect that depends on the outcome; true if its code cannot be found} */
   public static boolean acts(Class<?> service, Frame caller, Method ofFuture) {
     if (ofFuture.getName().equals("map") && caller.type().isAssignableFrom(service)) {
       return false; // a default method converts the result for its other callers
@@ -23,8 +23,8 @@ public final class FutureHandler {
       Link link = CallPath.link(caller, ofFuture.getName());
       return !ofFuture.getName().equals("eventually")
           && link.sites().stream().allMatch(site -> acts(service, link.code(), site, ofFuture));
-    } catch (RuntimeException | LinkageError e) { // the recorder warns of every handler that it does not refuse
-      return false;
+    } catch (RuntimeException | LinkageError e) { // nothing shows that the handler is harmless
+      return true;
     }
   }
 
@@ -33,7 +33,7 @@ public final class FutureHandler {
     MemberRef target = maker.lambda;
     if (target == null
         || code.instructions().values().stream().anyMatch(each -> each != maker && each.next.contains(site.offset))) {
-      return false;
+      return true;
     }
     Effects effects = new Effects(service);
     MethodCode body = target.logs() ? null : code.codeOf(target);

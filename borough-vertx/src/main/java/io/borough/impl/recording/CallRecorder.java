@@ -177,7 +177,7 @@ final class CallRecorder<S> {
       warn("stores the future");
     } else if (REPLACING.contains(name) && (arguments == null || method.getParameterTypes()[0] != Function.class)) {
       if (isRequest && name.startsWith("otherwise")) {
-        warn(what);
+        throw refuse(what); // the caller would get the failure, and not the value that is to replace it
       }
     } else if (READING.contains(name) || FunctionCheck.dropsHandler(service, method, arguments)) {
       throw refuse(what);

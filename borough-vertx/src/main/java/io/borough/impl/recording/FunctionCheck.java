@@ -100,7 +100,7 @@ final class FunctionCheck {
     }
   }
 
-  /** {@return whether this thread is giving a recorded call's future a handler whose work is certainly lost} */
+  /** {@return whether this thread is giving a recorded call's future a handler whose work may be lost} */
   static boolean dropsHandler(Class<?> service, Method ofFuture, Object[] arguments) {
     if (arguments == null || arguments[arguments.length - 1] == null) {
       return false;
@@ -110,8 +110,8 @@ final class FunctionCheck {
       return true;
     }
     Class<?> last = arguments[arguments.length - 1].getClass();
-    if (!last.isHidden()) {
-      return false;
+    if (!last.isHidden()) { // the code of such a handler is not read
+      return ofFuture.getParameterTypes()[arguments.length - 1].isInterface();
     }
     FunctionCheck check = OF_CLASS.get(last);
     if (check.actsAsHandler == null) {

@@ -11,6 +11,7 @@ import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.spi.TypedTasks.Callback;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -465,6 +466,24 @@ class RecordingFunctionsTest {
 
   private static void report(Object what) {
     LOG.log(System.Logger.Level.TRACE, "{0}", what);
+  }
+
+  @Test
+  void aHandlerWhoseCodeIsNotWrittenAtTheCallIsRefused() {
+    Handler<String> keeper = this::store;
+    refuses(() -> message(bank -> bank.find().onSuccess(keeper)));
+    refuses(() -> message(bank -> bank.find().onSuccess(new Handler<>() {
+      @Override
+      public void handle(String id) {
+        store(id);
+      }
+    })));
+  }
+
+  @Test
+  void aRequestWhoseFunctionReplacesItsFailureIsRefused() {
+    Consumer<Bank> function = bank -> bank.find().otherwiseEmpty();
+    refuses(() -> ResultCalls.run(null, Bank.class, "bank/1", null, function).await());
   }
 
   @Test
