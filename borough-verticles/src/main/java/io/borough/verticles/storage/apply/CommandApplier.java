@@ -2,6 +2,7 @@ package io.borough.verticles.storage.apply;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
+import io.borough.impl.client.blob.BlobHead;
 import io.borough.impl.client.timer.StoredTimer;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.EncodedCommand;
@@ -21,6 +22,7 @@ import io.borough.verticles.storage.batch.CommittedEntry;
 import io.borough.verticles.storage.batch.ExpiryIndex;
 import io.borough.verticles.storage.batch.RangeClearer;
 import io.borough.verticles.storage.batch.RawWriteBatch;
+import io.borough.verticles.storage.blob.ReplacedBlobs;
 import io.borough.verticles.storage.erasure.ErasureTable;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.format.JournalLayout;
@@ -49,7 +51,8 @@ import org.rocksdb.RocksDBException;
  * <p>Only keys with a condition are looked up: their revisions are read first, and then followed through the entry's
  * changes. A put without conditions reads nothing, and its bytes are copied from the entry into the batch. Only a put
  * that expires, and a deletion while anything expires, looks for a former expiry of its key. A {@link RangeClearer}
- * reads the beginning of each cleared range. One thread.
+ * reads the beginning of each cleared range. For {@link ReplacedBlobs} a deletion reads the former value, and so does a
+ * put in a store that has blobs. One thread.
  */
 final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   static final long MAX_TTL_MS = KeyLayout.MAX_TTL_MS;
@@ -81,6 +84,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   private final FeedRecord.Builder recorded; // null when the node keeps no history
   private final RawWriteBatch batch;
   private final RangeClearer clearer;
+  private final ReplacedBlobs blobs; // null below feature level 15
   private long revision;
   private boolean hasChanges;
   private EncodedCommand current;
@@ -109,6 +113,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     this.recorded = keepsHistory ? new FeedRecord.Builder(revision, entry.decoded().commands().size()) : null;
     this.batch = new RawWriteBatch(entry.bytes().length + entry.bytes().length / GROWTH_DIVISOR + METADATA_BYTES);
     this.clearer = new RangeClearer(db, batch, memory.emptyRanges());
+    this.blobs = entry.hasLevel(FeatureLevel.LEVEL_15) ? new ReplacedBlobs(db) : null;
   }
 
   /**
@@ -274,12 +279,35 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     revision++;
     current = command;
     command.forEach(this);
+    removeReplacedParts();
     assert command.purges() == erasures.isOpenAt(revision) || broken("an erasure is not at its revision " + revision);
     hasChanges = hasChanges || FeedRecord.Builder.hasChanges(command);
     if (recorded != null) { // not from the results, in which a repeated write is APPLIED a second time
       recorded.applied(command, revision);
     }
     return new CommandResult(CommandResult.Status.APPLIED, revision);
+  }
+
+  private void removeReplacedParts() throws RocksDBException {
+    for (byte[] parts : blobs == null ? List.<byte[]>of() : blobs.endCommand()) {
+      clear(parts, KeyLayout.afterAll(parts));
+      if (recorded != null && FeedRecord.Builder.hasChanges(current)) {
+        recorded.removed(parts, revision);
+      }
+    }
+  }
+
+  private void notePut(int key, int keyLength, int value, int valueLength) throws RocksDBException {
+    if (blobs == null) {
+      return;
+    }
+    byte[] suffix = BlobHead.suffixOfParts(current.bytes(), value, valueLength);
+    if (suffix != null) {
+      memory.noteBlob(batch);
+    }
+    if (memory.hasBlobs()) {
+      blobs.write(stored(key, keyLength), suffix);
+    }
   }
 
   /**
@@ -374,7 +402,8 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
 
   /** Adds a put of the current command to the batch. */
   @Override
-  public void put(int key, int keyLength, int value, int valueLength) {
+  public void put(int key, int keyLength, int value, int valueLength) throws RocksDBException {
+    notePut(key, keyLength, value, valueLength);
     batch.beginPut();
     key(key, keyLength);
     int at = batch.keyOrValue(KeyLayout.VALUE_HEADER_BYTES + valueLength);
@@ -408,6 +437,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
 
   private void putExpiring(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isAnchor)
       throws RocksDBException {
+    notePut(key, keyLength, value, valueLength);
     byte[] stored = stored(key, keyLength);
     expiries.removePointer(db, batch, stored); // so that a key that is written again and again has one pointer
     expiries.add(batch, stored, expiresMs, isAnchor);
@@ -501,6 +531,9 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     if (expiries.nextMs() != ExpiryIndex.NEVER) {
       expiries.removePointer(db, batch, stored(key, keyLength));
     }
+    if (blobs != null) {
+      blobs.write(stored(key, keyLength), null);
+    }
     batch.beginDelete();
     key(key, keyLength);
     follow(key, keyLength, Condition.ABSENT);
@@ -508,7 +541,12 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
 
   @Override
   public void clear(int from, int fromLength, int to, int toLength) throws RocksDBException {
-    clear(stored(from, fromLength), toLength < 0 ? KeyLayout.end(prefix, null) : stored(to, toLength));
+    byte[] first = stored(from, fromLength);
+    byte[] end = toLength < 0 ? KeyLayout.end(prefix, null) : stored(to, toLength);
+    if (blobs != null) {
+      blobs.clear(first, end);
+    }
+    clear(first, end);
   }
 
   private void clear(byte[] first, byte[] end) throws RocksDBException {

@@ -29,9 +29,10 @@ import java.util.stream.IntStream;
  * @param writes three numbers for each command that has changed entries, in their order: its revision less {@code
  *     afterRevision}, its position in the entry, and its length
  * @param expired what the entry has removed under {@code revision}; an entry with writes has none
+ * @param removed the parts of the blobs whose heads the writes have replaced
  */
 public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, long afterRevision, long revision,
-    byte[] entry, int[] writes, List<Expired> expired) {
+    byte[] entry, int[] writes, List<Expired> expired, List<Removed> removed) {
   private static final int WRITE_FIELDS = 3;
   private static final int OBJECT_BYTES = 128; // what a record or an expired key takes besides its contents, roughly
   private static final byte[] NO_ENTRY = {};
@@ -44,6 +45,15 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
    */
   public record Expired(String partition, Buffer key, boolean isAnchor) {}
 
+  /** The keys with a prefix, which the write of a revision has removed although its command does not name them. */
+  public record Removed(long revision, Buffer prefix) {}
+
+  /** Makes the record of an entry that has replaced no blob. */
+  public FeedRecord(long term, long index, long timeMs, long timeOfDayMs, long afterRevision, long revision,
+      byte[] entry, int[] writes, List<Expired> expired) {
+    this(term, index, timeMs, timeOfDayMs, afterRevision, revision, entry, writes, expired, List.of());
+  }
+
   /** Returns whether a feed can have a change from this record. */
   public boolean hasChanges() {
     return writes.length > 0 || !expired.isEmpty();
@@ -55,12 +65,16 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
     for (Expired each : expired) {
       bytes += OBJECT_BYTES + each.partition().length() + each.key().length();
     }
+    for (Removed each : removed) {
+      bytes += OBJECT_BYTES + each.prefix().length();
+    }
     return bytes;
   }
 
   /**
    * Returns the content of this record in a {@code FeedLog}, which holds the revisions itself: term, index, both
-   * times, the entry, the numbers of the writes, and the expired keys. Another format needs a new version of the files.
+   * times, the entry, the numbers of the writes, the expired keys, and since feature level 15 the removed parts if
+   * there are any. Another format needs a new version of the files.
    */
   byte[] toBytes() {
     WireWriter wire = new WireWriter((int) heldBytes()).int64(term).int64(index).int64(timeMs).int64(timeOfDayMs);
@@ -68,8 +82,11 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
     for (int number : writes) {
       wire.int32(number);
     }
-    return wire.list(expired, (out, each) -> out.text(each.partition()).bytes(each.key()).bool(each.isAnchor()))
-        .takeBytes();
+    wire.list(expired, (out, each) -> out.text(each.partition()).bytes(each.key()).bool(each.isAnchor()));
+    if (!removed.isEmpty()) {
+      wire.list(removed, (out, each) -> out.int64(each.revision()).bytes(each.prefix()));
+    }
+    return wire.takeBytes();
   }
 
   /** Reads what {@link #toBytes} has written. */
@@ -77,7 +94,8 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
     WireReader wire = new WireReader(content);
     return new FeedRecord(wire.int64(), wire.int64(), wire.int64(), wire.int64(), afterRevision, revision,
         wire.bytes(), readNumbers(wire),
-        wire.list(content.length, in -> new Expired(in.text(), in.buffer(), in.bool())));
+        wire.list(content.length, in -> new Expired(in.text(), in.buffer(), in.bool())),
+        wire.remaining() == 0 ? List.of() : wire.list(content.length, in -> new Removed(in.int64(), in.buffer())));
   }
 
   private static int[] readNumbers(WireReader wire) {
@@ -98,8 +116,10 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
         .flatMap(write -> Arrays.stream(writes, WRITE_FIELDS * write, WRITE_FIELDS * (write + 1))).toArray();
     byte[] commands = Builder.extract(entry, kept);
     List<Expired> left = expired.stream().filter(each -> stays(each.partition(), revision, erased, arc)).toList();
+    List<Removed> ofKept = removed.stream().filter(each -> IntStream.range(0, kept.length / WRITE_FIELDS)
+        .anyMatch(write -> afterRevision + kept[WRITE_FIELDS * write] == each.revision())).toList();
     return commands.length == entry.length && left.size() == expired.size() ? this
-        : new FeedRecord(term, index, timeMs, timeOfDayMs, afterRevision, revision, commands, kept, left);
+        : new FeedRecord(term, index, timeMs, timeOfDayMs, afterRevision, revision, commands, kept, left, ofKept);
   }
 
   private static boolean stays(String partition, long revision, ErasedPartitions erased, Arc arc) {
@@ -127,6 +147,7 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
     private final long afterRevision;
     private final int[] writes;
     private final List<Expired> expired = new ArrayList<>();
+    private final List<Removed> removed = new ArrayList<>();
     private int length;
     private boolean writesView;
 
@@ -162,11 +183,17 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
       expired.add(new Expired(KeyLayout.partition(stored), KeyLayout.userKey(stored), isAnchor));
     }
 
+    /** Notes the stored prefix of the parts that the command of a revision has removed with their head. */
+    public void removed(byte[] stored, long revision) {
+      removed.add(new Removed(revision, KeyLayout.userKey(stored)));
+    }
+
     /** Returns the record of an entry that has led to this state. */
     public FeedRecord build(byte[] entry, AppliedState state, long timeOfDayMs) {
       int[] noted = length == writes.length ? writes : Arrays.copyOf(writes, length);
       return new FeedRecord(state.term(), state.index(), state.timeMs(), timeOfDayMs, afterRevision, state.revision(),
-          length == 0 ? NO_ENTRY : writesView ? extract(entry, noted) : entry, noted, List.copyOf(expired));
+          length == 0 ? NO_ENTRY : writesView ? extract(entry, noted) : entry, noted, List.copyOf(expired),
+          List.copyOf(removed));
     }
 
     /** Copies the commands of some writes out of their entry, and sets their positions to those in the copy. */

@@ -101,6 +101,11 @@ final class PageBuilder implements EncodedCommand.Visitor<RuntimeException> {
     EncodedCommand command = record.commandOf(write);
     page.begin(record.revisionOf(write), record.timeOfDayMs(), entry, command.nameAt(), command.nameLength());
     command.forEach(this);
+    for (FeedRecord.Removed parts : record.removed()) {
+      if (parts.revision() == record.revisionOf(write)) {
+        expire(parts.prefix(), true);
+      }
+    }
     page.end(requestId);
   }
 

@@ -8,9 +8,25 @@ import io.vertx.core.buffer.Buffer;
  * The value under a blob's key: the format (1 byte), the blob's id (16), its length (8) and the number of its chunks
  * (4). All chunks but the last have one size, which the writer's limits have decided.
  */
-record BlobHead(Buffer id, long length, int chunks) {
+public record BlobHead(Buffer id, long length, int chunks) {
+  /** The length of every head. */
+  public static final int BYTES = 29;
+
   private static final byte FORMAT = 1;
-  private static final int BYTES = 29;
+  private static final int SHARED_ID_BYTES = 15; // the key of the anchor of a time to live lacks the last one
+
+  /**
+   * Returns what follows a blob's key in the keys of all its chunks and anchors, or null for a value that is no head.
+   * An id begins with a time, and so with two zero bytes. Applying a log entry depends on this method.
+   */
+  public static byte[] suffixOfParts(byte[] bytes, int value, int length) {
+    if (length != BYTES || bytes[value] != FORMAT || bytes[value + 1] != 0 || bytes[value + 2] != 0) {
+      return null;
+    }
+    byte[] suffix = new byte[1 + SHARED_ID_BYTES];
+    System.arraycopy(bytes, value + 1, suffix, 1, SHARED_ID_BYTES);
+    return suffix;
+  }
 
   /** Returns whether a value, which may be null, is a head. */
   static boolean isHead(Buffer value) {
