@@ -123,6 +123,11 @@ public final class Contexts {
     return ((ContextInternal) context).nettyEventLoop();
   }
 
+  /** Returns the context of which this one is a duplicate, or else this one. */
+  public static Context original(Context context) {
+    return ((ContextInternal) context).unwrap();
+  }
+
   /** Returns a duplicate of a context: it runs its tasks as the context does, and has empty locals of its own. */
   public static Context duplicate(Context context) {
     return ((ContextInternal) context).duplicate();

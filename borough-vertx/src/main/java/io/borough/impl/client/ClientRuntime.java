@@ -150,7 +150,7 @@ public final class ClientRuntime {
     state.open(new ClientState.Parts(vertx, messenger, membership, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
             partition -> membership.turnsOf(partition) != null, membership::describePatterns),
-            new ClientSessions(ticker().environment()),
+            new ClientSessions(ticker()),
         messenger.budget().account(MemoryPlan.TURN_WRITES_SHARE), new Feeds(messenger, membership, router,
             options.getRequestTimeoutMs(), options.getStream().getMaxPendingCalls()),
         new NodeBus(new BusHost(vertx, options.getClusterName(), cluster::requestInRun, membership, routes,

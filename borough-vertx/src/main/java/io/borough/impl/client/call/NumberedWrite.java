@@ -33,6 +33,7 @@ public final class NumberedWrite implements WriteBundle.Write {
   private final byte[] command;
   private final long timeoutMs;
   private final Deadline deadline;
+  private final long place = ClientSessions.nextPlace();
   private UploadPace pace; // null unless the write belongs to an upload
   private volatile WriteId lastId; // null before the first attempt
 
@@ -90,7 +91,7 @@ public final class NumberedWrite implements WriteBundle.Write {
 
   @Override
   public ClientSessions.Write numbered(ClientSessions.Numbers numbers, int index) {
-    return numbers.write(index, command, this::register);
+    return numbers.write(index, command, this::register).at(place);
   }
 
   @Override
@@ -108,7 +109,7 @@ public final class NumberedWrite implements WriteBundle.Write {
     ClientSessions.Write write;
     RequestRouter router;
     try {
-      write = numbered != null ? numbered : node.parts().sessions().write(command, this::register);
+      write = numbered != null ? numbered : node.parts().sessions().write(command, this::register).at(place);
       router = node.parts().router();
     } catch (BoroughException e) { // not started, or stopped
       return node.failed("a write to partition " + partition, RetryPolicy.isUnknown(inBundle) ? inBundle : e);

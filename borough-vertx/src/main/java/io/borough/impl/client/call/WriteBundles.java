@@ -57,7 +57,8 @@ final class WriteBundles {
   Future<Long> send(WriteBundle.Write write) {
     Context context = Vertx.currentContext();
     Ring known = router.routes().ring();
-    if (known == null || !isEventLoop(context) || write.command().length > MAX_COMMAND_BYTES) {
+    if (known == null || !isEventLoop(context) || write.command().length > MAX_COMMAND_BYTES
+        || router.hasLine(write.partition())) {
       return write.send();
     }
     Tick tick = ticks.get(Contexts.eventLoop(context));

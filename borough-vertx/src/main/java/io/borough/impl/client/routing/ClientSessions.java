@@ -4,7 +4,8 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.Environment;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.error.Failures;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -26,11 +27,19 @@ import java.util.function.BiFunction;
  * <p>Thread: any. There is at most one session for each shard and one number for each open write.
  */
 public final class ClientSessions {
-  private final Map<ShardId, ShardSession> byShard = new HashMap<>(); // guarded by this
-  private final Environment environment;
+  /** How long a new session waits until the writes of the evicted one were refused, so that none of them is passed. */
+  private static final long HANDOVER_MS = 1_000;
 
-  public ClientSessions(Environment environment) {
-    this.environment = environment;
+  private final Map<ShardId, ShardSession> byShard = new HashMap<>(); // guarded by this
+  private final Ticker ticker;
+
+  public ClientSessions(Ticker ticker) {
+    this.ticker = ticker;
+  }
+
+  /** Returns a write's place behind all calls that have begun, which it keeps in each of its sessions. */
+  public static long nextPlace() {
+    return CallLines.nextPlace();
   }
 
   /** The session with one shard. */
@@ -39,11 +48,20 @@ public final class ClientSessions {
     private final TreeSet<Long> open = new TreeSet<>();
     private long next = 1;
     private boolean registered; // the shard knows the session
+    private Deadline handover; // null until the shard has evicted the session
+    private ShardSession evicted; // the session before this one while that has open writes; otherwise null
     private boolean ended; // the registration has succeeded or failed
     private BoroughException refused; // why the shard refused the session, until one waiting write has failed with it
 
     ShardSession(UUID id) {
       this.id = id;
+    }
+
+    boolean takesWrites() {
+      if (evicted != null && (evicted.open.isEmpty() || evicted.handover.hasPassed())) {
+        evicted = null;
+      }
+      return registered && handover == null && evicted == null;
     }
   }
 
@@ -60,6 +78,7 @@ public final class ClientSessions {
     private volatile ShardId shard; // of that session
     private ShardSession awaited; // whose registration the last attempt has waited for, or null
     private long sequence;
+    private long place;
 
     private Write(byte[] command, BiFunction<ShardId, WriteId, Future<?>> registration) {
       this.command = command;
@@ -83,6 +102,16 @@ public final class ClientSessions {
       }
     }
 
+    /** Sets what {@link #nextPlace} has returned when the write began, before it is sent. Returns this. */
+    public Write at(long first) {
+      place = first;
+      return this;
+    }
+
+    long place() {
+      return place != 0 ? place : nextPlace();
+    }
+
     /** Returns the shard that must get the next attempt, or null when any may. Any thread. */
     ShardId shard() {
       return shard;
@@ -104,11 +133,11 @@ public final class ClientSessions {
       }
     }
 
-    /** Removes the session, which the shard has evicted. The next write registers a new session. */
+    /** Notes that the shard has evicted the session. The next write registers a new session. */
     public void forgetSession() {
       if (session != null) {
         synchronized (ClientSessions.this) {
-          byShard.remove(shard, session);
+          session.handover = session.handover != null ? session.handover : Deadline.after(ticker, HANDOVER_MS);
         }
       }
     }
@@ -171,7 +200,7 @@ public final class ClientSessions {
   /** Returns the next numbers of a shard's session, or null while no session is registered. */
   public synchronized Numbers numbers(ShardId shard, int count) {
     ShardSession session = byShard.get(shard);
-    if (session == null || !session.registered) {
+    if (session == null || !session.takesWrites()) {
       return null;
     }
     long first = session.next;
@@ -191,7 +220,7 @@ public final class ClientSessions {
     ShardSession fresh;
     synchronized (this) {
       ShardSession session = byShard.get(shard);
-      if (session != null && session.registered) {
+      if (session != null && session.takesWrites()) {
         write.session = session;
         write.shard = shard;
         write.sequence = session.next++;
@@ -203,11 +232,12 @@ public final class ClientSessions {
         write.awaited.refused = null;
         throw refusal;
       }
-      if (session != null && !session.ended) {
+      if (session != null && (!session.ended || session.registered && session.handover == null)) {
         write.awaited = session;
         throw pending(shard);
       }
-      fresh = new ShardSession(environment.uuid());
+      fresh = new ShardSession(ticker.environment().uuid());
+      fresh.evicted = session == null ? null : session.handover != null ? session : session.evicted;
       write.awaited = fresh;
       byShard.put(shard, fresh);
     }

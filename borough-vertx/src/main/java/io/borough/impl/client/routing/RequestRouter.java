@@ -39,6 +39,7 @@ public final class RequestRouter {
 
   final WaitingCalls waiting; // for their next attempt
   final RetryScheduler retries;
+  private final CallLines lines = new CallLines();
   private final Membership membership;
   private final RoutingTable routes;
   private final Set<RoutedCall<?>> asking; // calls that may be sent to another node
@@ -67,7 +68,7 @@ public final class RequestRouter {
     this.clock = CallerContext.ofNode(vertx);
     this.retries = new RetryScheduler(clock, waiting, maxWaiting);
     this.shared = new RoutedCall.Shared(messenger, membership, routes, new RingRefresher(messenger, routes), waiting,
-        retries, new UnreachedLeaders(membership, routes, ticker), asking::remove);
+        retries, new UnreachedLeaders(membership, routes, ticker), lines, asking::remove);
     routes.onLeader(this::redirectTo);
     routes.onRing(newer -> waiting.wake(ShardId.SYSTEM));
   }
@@ -75,6 +76,11 @@ public final class RequestRouter {
   /** Sets what takes the point of each new call, except a plain read, on the caller's thread before it is sent. */
   public void beforeCalls(LongConsumer taker) {
     beforeCalls = taker;
+  }
+
+  /** Returns whether a call of the caller's context to a partition waits in a line: see {@link CallLines}. */
+  public boolean hasLine(String partition) {
+    return !lines.isEmpty() && lines.has(CallerContext.of(vertx), PartitionHash.of(partition));
   }
 
   /** Returns whether a node with a replica of the partition is live. Only live nodes tell what they have deployed. */
@@ -146,7 +152,7 @@ public final class RequestRouter {
       BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, ClientSessions.Write write,
       long timeoutMs, LongSupplier movingNanos, BoroughException inBundle) {
     Context context = CallerContext.of(vertx);
-    if (waiting.size() >= maxWaiting && !RetryPolicy.isUnknown(inBundle)) {
+    if (waiting() >= maxWaiting && !RetryPolicy.isUnknown(inBundle)) {
       return CallerContext.failed(vertx, Failures.metIn(RoutedCall.describe(partition, kind),
           ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader (stream.maxPendingCalls)")));
     }
@@ -245,6 +251,6 @@ public final class RequestRouter {
 
   /** Returns how many calls wait for their next attempt. */
   int waiting() {
-    return waiting.size();
+    return waiting.size() + lines.following();
   }
 }

@@ -8,6 +8,7 @@ import io.vertx.core.Context;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 
 /** Wakes the calls that wait for their next attempt: after their delay, or when the node stops. Thread: any. */
 final class RetryScheduler {
@@ -37,14 +38,19 @@ final class RetryScheduler {
   void retryLater(ShardId shard, WaitingCalls.Waiter call, long waitMs) {
     waiting.add(shard, call);
     // Only the waiting calls keep the call: once it is woken early, its request and its reply must not stay in memory.
-    WeakReference<WaitingCalls.Waiter> waiter = new WeakReference<>(call);
-    try {
-      Contexts.setTimer(clock, waitMs, timer -> Optional.ofNullable(waiter.get()).ifPresent(WaitingCalls.Waiter::wake));
-    } catch (RejectedExecutionException e) { // the Vert.x was closed without stopping the node
-      closed = true;
-    }
+    runLater(call, waitMs, WaitingCalls.Waiter::wake);
     if (closed) { // close() may have run before the call was added
       call.wake();
+    }
+  }
+
+  /** Acts on a call after a delay, unless nothing holds the call any more. */
+  <T> void runLater(T call, long delayMs, Consumer<T> action) {
+    WeakReference<T> held = new WeakReference<>(call);
+    try {
+      Contexts.setTimer(clock, delayMs, _ -> Optional.ofNullable(held.get()).ifPresent(action));
+    } catch (RejectedExecutionException e) { // the Vert.x was closed without stopping the node
+      closed = true;
     }
   }
 

@@ -13,6 +13,7 @@ import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.RepeatedRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Ring;
@@ -36,7 +37,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>Thread: the caller's context, except where a method says otherwise.
  */
-final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
+final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, CallLines.Call {
   /**
    * The time that an attempt needs. With less, a shard may refuse the attempt as late, or the attempt may time out and
    * make a known outcome unknown.
@@ -54,6 +55,9 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private final long deadlineNanos;
   private final long quietMs; // the last part of the call's time, in which no failure is retried
   private final Promise<RoutedReply<R>> promise;
+  private final long place; // among the calls that keep their order
+  private volatile boolean keepsOrder; // until it has been sent to a known leader, or has nearly run out of time
+  private volatile boolean inLine;
   private volatile Asked asked; // the last attempt
   private volatile ShardId awaited; // the shard that the call waits for, or has waited for; null before
   private LongSupplier movingNanos; // the deadline of an attempt; null when that is fixed
@@ -73,7 +77,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
    * @param forget takes a call that is not to be sent to another node any more
    */
   record Shared(Messenger messenger, Membership membership, RoutingTable routes, RingRefresher rings,
-      WaitingCalls waiting, RetryScheduler retries, UnreachedLeaders unreached, Consumer<RoutedCall<?>> forget) {}
+      WaitingCalls waiting, RetryScheduler retries, UnreachedLeaders unreached, CallLines lines,
+      Consumer<RoutedCall<?>> forget) {}
 
   /** An attempt: its number, from 1, its receiver, and its time by the ticker. */
   private record Asked(int number, ShardId shard, BusId busId, long nanos) {}
@@ -92,6 +97,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     this.deadlineNanos = shared.messenger().ticker().nanos() + timeoutMs * 1_000_000;
     this.quietMs = Math.min(LEAST_MS, timeoutMs / 10);
     this.promise = CallerContext.promise(context);
+    this.keepsOrder = write != null || kind == RetryPolicy.TURN;
+    this.place = write != null ? write.place() : keepsOrder ? CallLines.nextPlace() : 0;
   }
 
   /** Names a call for its failure. */
@@ -123,8 +130,12 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       end(kind.atDeadline(last));
       return;
     }
-    attempts++;
     Ring ring = shared.routes().ring();
+    boolean knowsLeader = keepsOrder && ring != null && leaderOf(shardIn(ring).shard()) != null;
+    if (keepsOrder && (!knowsLeader || shared.lines().has(context, point)) && follow(remainingMs)) {
+      return;
+    }
+    attempts++;
     if (ring == null) {
       retry(ShardId.SYSTEM, ErrorCode.NO_RING.failure("this node does not know the ring yet"));
       return;
@@ -153,6 +164,10 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       }
       onlyTurns &= kind == RetryPolicy.TURN && shared.membership().hasTurns(busId, partition);
     } catch (ClientSessions.PendingException e) {
+      if (keepsOrder) {
+        inLine = true;
+        shared.lines().join(this);
+      }
       retry(shard.shard(), e.why());
       return;
     } catch (Throwable e) { // the message cannot be sent, or not a second time
@@ -172,7 +187,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
             end(unknown); // the handler may refuse because an earlier attempt has written
           } else if (answer.succeeded()) {
             stopWaiting();
-            shared.forget().accept(this);
+            forget();
             if (!promise.tryComplete(new RoutedReply<>(busId, answer.result()))) { // whichever attempt it answers
               UnclaimedReplies.release(shared.messenger(), busId, answer.result());
             }
@@ -190,6 +205,75 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
             failed(number, shard.shard(), fence == null ? shared.unreached().explain(shard.shard(), failure) : failure);
           }
         });
+    if (knowsLeader) {
+      leaveLine();
+    }
+  }
+
+  /** Returns the live node that leads a shard, or null. */
+  private NodeAnnouncement leaderOf(ShardId shard) {
+    LeaderHint hint = shared.routes().leaderOf(shard);
+    return hint == null ? null : shared.membership().byNodeId(hint.nodeId());
+  }
+
+  /** Joins the call's line, and returns whether an earlier call goes first. It keeps a tenth of its time for itself. */
+  private boolean follow(long remainingMs) {
+    inLine = true;
+    if (!shared.lines().follow(this)) {
+      return false;
+    }
+    shared.retries().runLater(this, Math.max(1, remainingMs - remainingMs / 10), RoutedCall::followNoLonger);
+    return true;
+  }
+
+  private void followNoLonger() {
+    if (shared.lines().stopFollowing(this)) {
+      leaveLine();
+      proceed();
+    }
+  }
+
+  private void leaveLine() {
+    keepsOrder = false;
+    if (inLine) {
+      inLine = false;
+      shared.lines().leave(this);
+    }
+  }
+
+  private void forget() {
+    shared.forget().accept(this);
+    leaveLine();
+  }
+
+  @Override
+  public Context context() {
+    return context;
+  }
+
+  @Override
+  public long point() {
+    return point;
+  }
+
+  @Override
+  public long place() {
+    return place;
+  }
+
+  @Override
+  public void proceed() {
+    try {
+      context.runOnContext(_ -> {
+        if (shared.retries().isClosed()) {
+          end(RetryScheduler.stopped());
+        } else {
+          attempt();
+        }
+      });
+    } catch (RejectedExecutionException e) { // the caller's context takes no more tasks, so no call may recurse
+      shared.retries().runLater(this, 1, call -> call.end(RetryScheduler.stopped()));
+    }
   }
 
   /**
@@ -198,6 +282,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
    */
   void resumeAfter(BoroughException failure) {
     attempts = 1;
+    keepsOrder = false; // it has been sent
     if (remainingMs() <= 2 * LEAST_MS) {
       retry(write.shard(), failure);
     } else {
@@ -293,7 +378,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
    */
   void checkOpen(long now) {
     if (now - deadlineNanos >= 0) { // its caller's context may take no more tasks, and then nothing else ends it
-      shared.forget().accept(this);
+      forget();
       return;
     }
     Asked last = asked;
@@ -310,6 +395,13 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   /** Sends the call to another node if its last attempt is open and went to a different node. Thread: any. */
   void redirectTo(ShardId shard, BusId busId) {
     Asked last = asked;
+    if (inLine && last != null && last.shard.equals(shard) && last.busId.equals(busId)) {
+      CallerContext.runLater(context, () -> {
+        if (last.number == attempts && open) { // it has found the leader before this node knew that
+          leaveLine();
+        }
+      });
+    }
     if (last == null || !last.shard.equals(shard) || last.busId.equals(busId)
         || kind == RetryPolicy.TURN && !onlyTurns) {
       return;
@@ -426,7 +518,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
    * settles all attempts.
    */
   private void end(BoroughException failure) {
-    shared.forget().accept(this);
+    forget();
     BoroughException reported = kind.changes() && !kind.settles(failure) ? firstUnknownOr(failure) : failure;
     try {
       promise.tryFail(Failures.metIn(describe(partition, kind), reported));

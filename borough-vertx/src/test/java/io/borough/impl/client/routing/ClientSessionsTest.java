@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.Environment;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
@@ -23,7 +23,7 @@ class ClientSessionsTest {
   private static final ShardId SHARD = ShardId.of(1);
   private static final byte[] COMMAND = {1};
 
-  private final ClientSessions sessions = new ClientSessions(Environment.SYSTEM);
+  private final ClientSessions sessions = new ClientSessions(Ticker.SYSTEM);
   private final List<WriteId> introduced = new ArrayList<>();
   private Promise<Void> answer = Promise.promise();
 

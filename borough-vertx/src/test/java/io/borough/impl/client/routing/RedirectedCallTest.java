@@ -97,7 +97,7 @@ class RedirectedCallTest {
     RoutingTable routes = node.client.routes();
     RoutedCall.Shared shared = new RoutedCall.Shared(messenger, node.client.membership(), routes,
         new RingRefresher(messenger, routes), waiting, new RetryScheduler(context, waiting, 1),
-        new UnreachedLeaders(node.client.membership(), routes, ticker), ended -> { });
+        new UnreachedLeaders(node.client.membership(), routes, ticker), new CallLines(), ended -> { });
     return new RoutedCall<>(shared, context, "orders", 0, (shard, busId) -> new WriteRequest(shard, null, new byte[1]),
         RetryPolicy.WRITE, null, null, DEADLINE_MS);
   }
