@@ -27,7 +27,6 @@ final class HandlerFailureLog implements MetricSource {
 
   private final LogLimiter failureLines = new LogLimiter(LINES, Duration.ofSeconds(1));
   private final LogLimiter overdueLines = new LogLimiter(1, Duration.ofSeconds(10));
-  private final LogLimiter silentLines = new LogLimiter(1, Duration.ofSeconds(10), LINES);
   private final LongAdder failures = new LongAdder();
   private final LongAdder overdue = new LongAdder();
   private final HandlerTraffic traffic;
@@ -75,16 +74,6 @@ final class HandlerFailureLog implements MetricSource {
       LOG.warn("{} did not reply to a request for partition {} within its deadline and {} ms: the request no longer"
           + " counts as open, and a later reply will be dropped{}", request.instance().name(), request.partition(),
           OpenRequest.GRACE_MS, more(omitted));
-    }
-  }
-
-  /** Records that a reply's stream has outlasted its node's leadership of the partition, and gives nothing. */
-  void silent(String handler, String partition, String stream) {
-    long omitted = silentLines.tryAcquire();
-    if (omitted != LogLimiter.NO_LINE) {
-      LOG.warn("{} has the stream \"{}\" of a reply open and silent, and this node has lost the leadership of"
-          + " partition {}{}. If the stream carries that partition's updates, its reader may wait for ever: write them"
-          + " to request.channel(), which fails when the partition moves", handler, stream, partition, more(omitted));
     }
   }
 

@@ -419,7 +419,7 @@ final class HandlerRunner {
       if (keepsReading || local.exchange != null) {
         kept.add(request.partition(), local.leader, streams);
       } else {
-        kept.addReply(request, local.leader, payload);
+        kept.addReply(request, local.leader);
       }
       if (!keepsReading) {
         streams.abandonAfterSent();

@@ -1,6 +1,5 @@
 package io.borough.verticles.handler;
 
-import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
@@ -21,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The streams of handlers that may never end, so that neither a transfer of the leadership nor a stop waits for them.
  * When a handler can no longer write to its partition, the streams that it keeps reading and the channels of its
- * requests fail. Any other stream of a reply may rightly finish later, so the log only names it if it is silent.
+ * requests fail. Any other stream of a reply may rightly finish later, so it fails only once it is silent.
  *
  * <p>Thread: the dispatcher's event loop; any thread may add. Bounds: {@code stream.maxStreams}, and the open requests.
  */
@@ -29,11 +28,10 @@ final class KeptStreams {
   private static final long POLL_MS = 250;
   /** 5 s: a node that is cut off during a split never learns how the split ends. */
   private static final long SPLIT_PATIENCE_MS = 5_000;
-  private static final long SILENCE_MS = 5_000; // after a move, a reply's stream is logged if it is silent so long
+  private static final long SILENCE_MS = 5_000; // after a move, a reply's stream fails if it is silent so long
 
   private final Context context;
   private final RoutingTable routes;
-  private final HandlerFailureLog log;
   private final Set<Kept> open = new LinkedHashSet<>();
   private final SweepTimer sweeps;
 
@@ -54,10 +52,9 @@ final class KeptStreams {
     }
   }
 
-  KeptStreams(Context context, RoutingTable routes, HandlerFailureLog log) {
+  KeptStreams(Context context, RoutingTable routes) {
     this.context = context;
     this.routes = routes;
-    this.log = log;
     this.sweeps = new SweepTimer((ms, task) -> context.owner().setTimer(ms, timer -> task.run()), POLL_MS,
         open::isEmpty, this::sweep);
   }
@@ -76,18 +73,12 @@ final class KeptStreams {
     watch(new Kept(partition, leader, true, () -> channel.fail(lossOf(partition))), channel.revoked());
   }
 
-  /** Watches the streams of a sent reply, to name those that are silent after a move. */
-  void addReply(OpenRequest request, LeaderHint leader, Payload reply) {
-    if (request.streams().sent().isEmpty()) {
-      return;
-    }
-    String handler = request.instance().name();
+  /** Watches the streams of a sent reply, to fail those that are silent after a move. */
+  void addReply(OpenRequest request, LeaderHint leader) {
     String partition = request.partition();
-    int index = 0; // the streams were sent in the order of their names
-    for (String name : reply.streamNames()) {
-      OutboundStream stream = request.streams().sent().get(index++);
-      Runnable warning = () -> log.silent(handler, partition, name);
-      watch(new Kept(partition, leader, false, () -> onSilence(stream, warning)), stream.ended());
+    for (OutboundStream stream : request.streams().sent()) {
+      Runnable failure = () -> stream.giveUp(lossOf(partition));
+      watch(new Kept(partition, leader, false, () -> onSilence(stream, failure)), stream.ended());
     }
   }
 

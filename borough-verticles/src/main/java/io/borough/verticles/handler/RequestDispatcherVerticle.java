@@ -118,7 +118,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     OpenRequests requests = new OpenRequests(vertx, failureLog, ticker);
     gate = new RequestGate(vertx, ticker, requests, routes);
     handlerRunner = new HandlerRunner(host.cluster(), host.callers(), membership, host.budget().get(), nodeId,
-        handlers, requests, new KeptStreams(context, routes, failureLog), failureLog);
+        handlers, requests, new KeptStreams(context, routes), failureLog);
     routes.onLeader(leader -> registry.leadershipChanged(leader.shard()));
     routes.onLeadershipLost(registry::leadershipChanged);
     registry.setFunctionRunners(functionRunners.values());

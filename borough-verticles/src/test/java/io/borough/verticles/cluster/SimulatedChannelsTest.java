@@ -14,7 +14,6 @@ import io.borough.impl.error.Failures;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.CapturedLog;
 import io.borough.verticles.simulation.CalmPhase;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
@@ -198,22 +197,16 @@ class SimulatedChannelsTest {
     List<Future<List<Integer>>> plain = ROOMS.stream().map(room -> read(room, "plain")).toList();
     run(1_000);
     publish(1);
-    List<String> warnings;
-    try (CapturedLog log = new CapturedLog()) {
-      Stream.of(cluster.join(), cluster.join()).toList().forEach(node -> scenario.await(node.started()));
-      scenario.until(Duration.ofMinutes(5), () -> ROOMS.stream().map(cluster::leaderOf)
-          .anyMatch(leader -> leader == cluster.node(3) || leader == cluster.node(4)));
-      cluster.awaitSettled();
-      run(15_000);
-      warnings = log.text().lines().filter(line -> line.contains("request.channel()")).toList();
-    }
+    Stream.of(cluster.join(), cluster.join()).toList().forEach(node -> scenario.await(node.started()));
+    scenario.until(Duration.ofMinutes(5), () -> ROOMS.stream().map(cluster::leaderOf)
+        .anyMatch(leader -> leader == cluster.node(3) || leader == cluster.node(4)));
+    cluster.awaitSettled();
+    run(15_000);
     publish(2);
     assertThat(heard.values()).allMatch(List.of(1, 2)::equals);
-    assertThat(plain).as("a plain channel stays open").noneMatch(Future::isComplete);
-    assertThat(listeners).hasSize(2 * ROOMS.size());
     List<String> moved = ROOMS.stream().filter(room -> cluster.leaderOf(room) != before.get(room)).toList();
-    assertThat(warnings).allMatch(line -> line.contains(Rooms.class.getName()) && line.contains("\"body\""))
-        .anyMatch(line -> moved.stream().anyMatch(room -> line.contains("partition " + room + ".")));
+    assertThat(moved).isNotEmpty().allMatch(room -> plain.get(ROOMS.indexOf(room)).failed());
+    assertThat(listeners).hasSize(2 * ROOMS.size() - (int) plain.stream().filter(Future::failed).count());
   }
 
   @ParameterizedTest
@@ -330,13 +323,8 @@ class SimulatedChannelsTest {
     new CalmPhase(cluster).verifyNoLeaks();
   }
 
-  private static List<String> namedStreams(CapturedLog log) {
-    return log.text().lines().filter(line -> line.contains("request.channel()")).map(line -> line.split("\"")[1])
-        .toList();
-  }
-
   @Test
-  void aPlainChannelMayFinishAfterAMoveAndTheLogNamesOnlyTheStreamsThatAreSilent() {
+  void aPlainChannelMayFinishAfterAMoveAndOnlyTheStreamsThatAreSilentFail() {
     start(3, 1);
     Future<List<Integer>> export = read("room/0", "plain");
     Channel<Integer> busy = Channel.create();
@@ -351,22 +339,24 @@ class SimulatedChannelsTest {
         .stream("unread", unread.reader())
         .items("own", Integer.class, request.<Integer>channel().reader())
         .stream("own and wrapped", new Lines(request.<Integer>channel().reader())));
-    client.call(node -> node.request("room/1", Payload.of("other")));
-    try (CapturedLog log = new CapturedLog()) {
-      run(6_000);
-      cluster.elect(SHARD, follower());
+    List<String> failed = new ArrayList<>();
+    client.call(node -> node.request("room/1", Payload.of("other")).onSuccess(reply -> reply.streamNames().stream()
+        .filter(name -> !name.equals("unread"))
+        .forEach(name -> reply.stream(name).exceptionHandler(_ -> failed.add(name)).handler(_ -> { }).resume())));
+    run(6_000);
+    cluster.elect(SHARD, follower());
+    run(2_000);
+    assertThat(failed).containsExactlyInAnyOrder("own", "own and wrapped");
+    failed.clear();
+    listeners.get(0).tell().apply(1);
+    listeners.get(0).channel().end();
+    for (int i = 0; i < 5; i++) {
+      busy.write(i);
       run(2_000);
-      assertThat(namedStreams(log)).isEmpty();
-      listeners.get(0).tell().apply(1);
-      listeners.get(0).channel().end();
-      for (int i = 0; i < 5; i++) {
-        busy.write(i);
-        run(2_000);
-      }
-      assertThat(namedStreams(log)).containsExactlyInAnyOrder("subscribers", "publisher", "consumer", "wrapped");
-      run(12_000);
-      assertThat(namedStreams(log)).hasSize(5).endsWith("busy");
     }
+    assertThat(failed).containsExactlyInAnyOrder("subscribers", "publisher", "consumer", "wrapped");
+    run(12_000);
+    assertThat(failed).hasSize(5).endsWith("busy");
     assertThat(export.result()).containsExactly(1);
   }
 }
