@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The result of a method that lists, which knows whether it was cut: at the limit that was asked for, or at the most
- * that the method returns. Where such a method is declared to return a {@link List}, {@link #isCut(List)} tells.
+ * The result of a method that lists, which knows whether it was cut at the limit that was asked for.
+ * Where such a method is declared to return a {@link List}, {@link #isCut(List)} tells.
  *
  * @param <E> the elements' type
  */

@@ -71,11 +71,11 @@ public interface ReadTurn extends Call {
   /**
    * Reads entries in the order of their keys.
    *
-   * @param options the range, the direction and the limit; at most 10,000 entries are returned, whatever the limit.
-   *     {@link Listing#isCut(List)} tells whether more follow
+   * @param options the range, the direction and the limit. {@link Listing#isCut(List)} tells whether more follow
+   *     the limit
    * @return the entries, with the turn's own writes; these, and perhaps those of the turns just before it, have the
    *     revision 0 and no time of expiry. Fails with {@code BATCH_TOO_LARGE} when the entries are larger together than
-   *     {@code maxBatchBytes}
+   *     {@code maxBatchBytes}, or more than 10,000 are asked for and found
    */
   Future<List<Entry>> list(ScanOptions options);
 

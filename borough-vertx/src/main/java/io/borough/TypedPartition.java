@@ -152,7 +152,7 @@ public interface TypedPartition<K, V> {
    * Reads a range into a list, as {@link Partition#list} does. Its order is that of the encoded keys.
    *
    * @param options what to read, with bounds in encoded form; copied
-   * @return at most 10,000 entries, and whether more follow
+   * @return the entries, and whether more follow the limit; more than 10,000 fail with {@code BATCH_TOO_LARGE}
    */
   Future<Listing<TypedEntry<K, V>>> list(ScanOptions options);
 

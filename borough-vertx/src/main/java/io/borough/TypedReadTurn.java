@@ -22,7 +22,7 @@ public interface TypedReadTurn<K, V> {
    * entry of the range.
    *
    * @param options the range, with bounds in encoded form, the direction and the limit
-   * @return at most 10,000 entries, and whether more follow
+   * @return the entries, and whether more follow the limit; more than 10,000 fail with {@code BATCH_TOO_LARGE}
    */
   Future<Listing<TypedEntry<K, V>>> list(ScanOptions options);
 }

@@ -32,7 +32,8 @@ public interface View {
   String name();
 
   /**
-   * Reads the first page of a range, as {@link #list(ScanOptions, String)} does.
+   * Reads a range up to its limit, as {@link #list(ScanOptions, String)} reads a first page. Fails with {@code
+   * BATCH_TOO_LARGE} when a page does not hold these rows.
    *
    * @param options the range of the rows' keys, the direction and the limit
    * @return the first rows

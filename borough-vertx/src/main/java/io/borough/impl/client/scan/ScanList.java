@@ -38,21 +38,41 @@ public final class ScanList {
    * Reads at most {@link #MAX_ENTRIES} into a {@link Listing}. One more entry tells whether the list is cut.
    *
    * @param scans opens the scan
-   * @param read gets the entries, or {@code BATCH_TOO_LARGE} when they are larger together than a batch
+   * @param read gets the entries, or {@code BATCH_TOO_LARGE} when they are larger together than a batch, or more
+   *     than a list holds without a limit of the caller's
    */
   public static Future<List<Entry>> of(Promise<List<Entry>> read, Function<ScanOptions, EntryStream> scans,
       ScanOptions options, SizeLimits limits) {
     int limit = limit(options.getLimit());
     EntryStream scan = scans.apply(new ScanOptions(options).setLimit(limit + 1));
+    boolean bounded = isBounded(options.getLimit());
     ScanList list = new ScanList(read, scan, limit, limits);
-    scan.exceptionHandler(read::tryFail).endHandler(end -> read.tryComplete(new Listing<>(list.entries, list.cut)))
-        .handler(list::add);
+    scan.exceptionHandler(read::tryFail).endHandler(end -> list.end(bounded)).handler(list::add);
     return read.future();
   }
 
   /** Returns the limit of a scan for a list. */
   public static int limit(long asked) {
     return (int) (asked < 0 ? MAX_ENTRIES : Math.min(MAX_ENTRIES, asked));
+  }
+
+  /** Returns whether it is {@link #MAX_ENTRIES} that would cut a list, and not the limit that its caller has given. */
+  public static boolean isBounded(long asked) {
+    return asked < 0 || asked > MAX_ENTRIES;
+  }
+
+  /** Returns the failure of a list that {@link #MAX_ENTRIES} would cut. */
+  public static BoroughException tooLong() {
+    return Failures.received(ErrorCode.BATCH_TOO_LARGE.failure("a list has at most " + MAX_ENTRIES
+        + " entries, and the range has more: set a limit of at most that many, or read a scan"));
+  }
+
+  private void end(boolean bounded) {
+    if (cut && bounded) {
+      read.tryFail(tooLong());
+    } else {
+      read.tryComplete(new Listing<>(entries, cut));
+    }
   }
 
   private void add(Entry entry) {

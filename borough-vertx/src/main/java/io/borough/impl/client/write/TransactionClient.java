@@ -95,7 +95,8 @@ public final class TransactionClient implements Transaction {
     }
     int limit = ScanList.limit(options.getLimit());
     ScanOptions asked = new ScanOptions(options).setKeys(true).setValues(true);
-    return new Scan(asked, limit).read();
+    return new Scan(asked, limit).read().compose(listed -> Listing.isCut(listed) && ScanList.isBounded(asked.getLimit())
+        ? Future.failedFuture(ScanList.tooLong()) : Future.succeededFuture(listed));
   }
 
   /** One scan. It ends at the first entry beyond its limit. That entry and those after it may change. */
