@@ -6,6 +6,7 @@ import io.borough.impl.error.Failures;
 import io.borough.impl.flow.ChannelReader;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.flow.SourceClaim;
+import io.borough.impl.flow.Sources;
 import io.borough.impl.flow.WriteQueue;
 import io.borough.impl.flow.WriteQueue.Write;
 import io.vertx.core.Context;
@@ -42,7 +43,7 @@ import java.util.Objects;
  * <p>Thread: any, also several at once. A future completes on its caller's context, and a handler runs on the context
  * on which it was set. Without such a context they may run on the reader's thread.
  *
- * @param <T> the items, which must not change after they were written
+ * @param <T> the items, which the reader gets as they are, unless they are buffers
  */
 public final class Channel<T> implements WriteStream<T> {
   private static final WriteQueue.Limits LIMITS = new WriteQueue.Limits(256, 16_384, 64 << 20, true,
@@ -102,14 +103,14 @@ public final class Channel<T> implements WriteStream<T> {
   /**
    * Adds an item.
    *
-   * @param item null fails the channel with {@code INVALID_ARGUMENT}. A buffer is not copied, and must not change
+   * @param item null fails the channel with {@code INVALID_ARGUMENT}. A buffer is copied
    * @return completes when the reader has taken the item, so send the reader's payload before you await it. A payload
    *     takes items as far as its receiver has room for them. Fails if the reader gives up first, if the channel has
    *     failed, and with {@code INVALID_ARGUMENT} after {@link #end()}
    */
   @Override
   public Future<Void> write(T item) {
-    Write<T> write = new Write<>(item, bytesOf(item), Promise.promise());
+    Write<T> write = new Write<>(Sources.keep(item), bytesOf(item), Promise.promise());
     Throwable refusal;
     boolean failsNow;
     synchronized (queue) {

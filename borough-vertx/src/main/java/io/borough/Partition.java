@@ -31,8 +31,9 @@ import java.util.function.Function;
  *
  * Reads and writes of one partition are linearizable, except for reads with {@link
  * io.borough.options.Consistency#LOCAL}: each appears to happen at one moment between its call and its completion. Two
- * calls that overlap in time may happen in either order, also from one caller: wait for the first where the order
- * matters, or put both in a {@link #batch()}.
+ * calls that overlap in time may happen in either order, except that the writes which one context begins keep their
+ * order unless a fault or a move intervenes. For an order that holds even then, wait for the first write, or put both
+ * in a {@link #batch()}.
  *
  * <h2>Completion and failure</h2>
  *
@@ -57,8 +58,8 @@ import java.util.function.Function;
  *
  * The methods below name only what they add to this.
  *
- * <p>Thread: any. Buffers are not copied: do not change what was passed in before the future has completed, and copy
- * what was given out before changing it.
+ * <p>Thread: any. A buffer may be changed once the call that was given it has returned. Copy what was given out before
+ * changing it.
  */
 public interface Partition {
   /** As an expected revision: the key must exist, at any revision. */
@@ -132,11 +133,10 @@ public interface Partition {
    * Reads a range into a list, as {@link #scan(ScanOptions)} does.
    *
    * <p>Fails also with {@link io.borough.error.RejectedException} {@code BATCH_TOO_LARGE} when the entries are larger
-   * together than {@code maxBatchBytes}: set a limit, or use the scan.
+   * together than {@code maxBatchBytes}, or more than 10,000 are asked for and found: set a limit, or use the scan.
    *
    * @param options what to read; copied
-   * @return the entries in key order; at most 10,000, whatever the limit. {@link Listing#isCut(List)} tells whether
-   *     more follow
+   * @return the entries in key order. {@link Listing#isCut(List)} tells whether more follow the limit
    */
   Future<List<Entry>> list(ScanOptions options);
 
@@ -410,8 +410,7 @@ public interface Partition {
    *
    * @param after the id behind which to begin; null for the first ones
    * @param limit how many at most, 1 to 1,000
-   * @return the next timers: fewer than the limit when they have more than a megabyte together. None when there are no
-   *     more. {@link Listing#isCut(List)} tells whether more follow
+   * @return the next timers. {@link Listing#isCut(List)} tells whether more follow
    */
   Future<List<Timer>> timers(String after, int limit);
 
@@ -424,8 +423,7 @@ public interface Partition {
    *
    * @param after the {@link OutboxMessage#cursor()} of the message behind which to begin; null for the first ones
    * @param limit how many at most, 1 to 1,000
-   * @return the next messages: fewer than the limit when they have more than a megabyte together. {@link
-   *     Listing#isCut(List)} tells whether more follow
+   * @return the next messages. {@link Listing#isCut(List)} tells whether more follow
    */
   Future<List<OutboxMessage>> outbox(String after, int limit);
 
@@ -435,8 +433,7 @@ public interface Partition {
    *
    * @param after the number behind which to begin; 0 for the first ones
    * @param limit how many at most, 1 to 1,000
-   * @return the next letters: fewer than the limit when they have more than a megabyte together. {@link
-   *     Listing#isCut(List)} tells whether more follow
+   * @return the next letters. {@link Listing#isCut(List)} tells whether more follow
    */
   Future<List<DeadLetter>> deadLetters(long after, int limit);
 

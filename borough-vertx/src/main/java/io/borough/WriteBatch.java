@@ -18,8 +18,7 @@ import java.time.Duration;
  * thousand small operations on a partition with a name of hundreds of bytes may be refused by the shard's leader, as
  * {@code BATCH_TOO_LARGE}, though they fit into {@code maxBatchBytes}.
  *
- * <p>Thread: not safe for use by several threads at once. Buffers are not copied: do not change them before the future
- * of {@link #write()} has completed.
+ * <p>Thread: not safe for use by several threads at once. Each call copies its buffers.
  */
 public interface WriteBatch {
   /**

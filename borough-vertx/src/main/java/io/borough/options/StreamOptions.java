@@ -37,15 +37,6 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
   /** 16 MiB: four batches of the largest default size wait for one other node. */
   public static final long DEFAULT_MAX_OUTBOX_BYTES = 16L * Checks.MIB;
 
-  /** False: a source may begin again by itself or be meant to continue, and only its application knows that. */
-  public static final boolean DEFAULT_REFUSE_SPENT_SOURCES = false;
-
-  /** False: a burst of items overloads a node only for a moment, which an exchange should outlast. */
-  public static final boolean DEFAULT_FAIL_REFUSED_EXCHANGES = false;
-
-  /** False: an upload that yields takes longer, and Borough cannot see every deadline that it must keep. */
-  public static final boolean DEFAULT_YIELDING_UPLOADS = false;
-
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Integer> WINDOW_BYTES =
       SCHEMA.int32("windowBytes", DEFAULT_WINDOW_BYTES, 4 * Checks.KIB, 64 * Checks.MIB);
@@ -65,11 +56,6 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
       SCHEMA.int32("maxPendingCalls", DEFAULT_MAX_PENDING_CALLS, 1, 10_000_000);
   private static final Option<Long> MAX_OUTBOX_BYTES =
       SCHEMA.int64("maxOutboxBytes", DEFAULT_MAX_OUTBOX_BYTES, 64L * Checks.KIB, 4 * Checks.GIB);
-  private static final Option<Boolean> REFUSE_SPENT_SOURCES =
-      SCHEMA.flag("refuseSpentSources", DEFAULT_REFUSE_SPENT_SOURCES);
-  private static final Option<Boolean> FAIL_REFUSED_EXCHANGES =
-      SCHEMA.flag("failRefusedExchanges", DEFAULT_FAIL_REFUSED_EXCHANGES);
-  private static final Option<Boolean> YIELDING_UPLOADS = SCHEMA.flag("yieldingUploads", DEFAULT_YIELDING_UPLOADS);
 
   /** Makes the default options. */
   public StreamOptions() {
@@ -276,58 +262,5 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
    */
   public StreamOptions setMaxOutboxBytes(long maxOutboxBytes) {
     return set(MAX_OUTBOX_BYTES, maxOutboxBytes);
-  }
-
-  /** {@return whether a call refuses every source from which an earlier call has read} */
-  public boolean isRefuseSpentSources() {
-    return get(REFUSE_SPENT_SOURCES);
-  }
-
-  /**
-   * Prefer true, unless you send a source again that begins anew by itself: with the default, a retry can send the rest
-   * of a source as if it were whole. Sets whether a call refuses every source from which an earlier call has read.
-   *
-   * <p>Borough's own streams and HTTP bodies are refused in any case, and so is a file unless it was moved back. The
-   * option of the node that reads the source counts.
-   *
-   * @param refuseSpentSources true fails the call with {@code INVALID_ARGUMENT}; false, the default, sends whatever the
-   *     source still gives, and logs a warning
-   * @return this
-   */
-  public StreamOptions setRefuseSpentSources(boolean refuseSpentSources) {
-    return set(REFUSE_SPENT_SOURCES, refuseSpentSources);
-  }
-
-  /** {@return whether an exchange fails at once when an overloaded node refuses its request} */
-  public boolean isFailRefusedExchanges() {
-    return get(FAIL_REFUSED_EXCHANGES);
-  }
-
-  /**
-   * Sets whether an exchange fails at once when an overloaded node refuses its request, and no handler has had its
-   * unanswered items. The option of the node that opens the exchange counts.
-   *
-   * @param failRefusedExchanges true fails it with {@code OVERLOADED} at once; false, the default, lets it ask again
-   *     until its timeout
-   * @return this
-   */
-  public StreamOptions setFailRefusedExchanges(boolean failRefusedExchanges) {
-    return set(FAIL_REFUSED_EXCHANGES, failRefusedExchanges);
-  }
-
-  /** {@return whether the uploads of blobs and the imports yield to the small writes of their shard} */
-  public boolean isYieldingUploads() {
-    return get(YIELDING_UPLOADS);
-  }
-
-  /**
-   * Sets whether the uploads of blobs and the imports yield to the small writes of their shard. The option of the node
-   * that reads the source counts.
-   *
-   * @param yieldingUploads true keeps those writes quick; false, the default, gives each upload its full rate
-   * @return this
-   */
-  public StreamOptions setYieldingUploads(boolean yieldingUploads) {
-    return set(YIELDING_UPLOADS, yieldingUploads);
   }
 }

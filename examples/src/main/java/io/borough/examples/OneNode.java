@@ -28,7 +28,6 @@ public final class OneNode {
     Path folder = Files.createTempDirectory("borough-example");
     try {
       BoroughOptions options = new BoroughOptions().setDataDir(folder.toString());
-      options.getStream().setRefuseSpentSources(true); // so that no retry sends only the rest of a stream
       Borough borough = Borough.create(options);
       try {
         return borough.start().compose(started -> program.apply(borough)).await();

@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
+import io.borough.impl.client.partition.PartitionClient;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.client.routing.UnreachedLeaders;
 import io.borough.impl.client.service.ServiceDescription;
@@ -102,7 +103,7 @@ final class GatewayOperations implements GatewayNode {
 
   @Override
   public Partition partition(String name, long timeoutMs) {
-    return cluster.partition(name, timeoutMs);
+    return ((PartitionClient) cluster.partition(name, timeoutMs)).inPages();
   }
 
   @Override

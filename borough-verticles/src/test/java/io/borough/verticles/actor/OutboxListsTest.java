@@ -120,15 +120,15 @@ public class OutboxListsTest {
   }
 
   @Test
-  void aPageOfLargeMessagesEndsAtAMegabyte() {
+  void largeMessagesAreListedUpToTheLimit() {
     Payload large = Payload.of(Buffer.buffer(new byte[60_000]));
     Consumer<Turn> ten = turn -> IntStream.range(0, 10).forEach(i -> turn.sendAfter(HOUR, "nobody/a", large));
     step("out/large", ten);
 
     List<OutboxMessage> page = await(step("out/large", ten).outbox(null, 1_000));
 
-    assertThat(page).hasSize(18);
-    assertThat(Listing.isCut(page)).isTrue();
+    assertThat(page).hasSize(20);
+    assertThat(Listing.isCut(page)).isFalse();
   }
 
   @Test

@@ -185,7 +185,7 @@ class SimulatedIdleExchangesTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 12})
   void aBurstThatFitsTheLimitIsNotRefused(int clients) {
-    start(clients, limits -> limits.setMaxStreams(MAX_STREAMS).setFailRefusedExchanges(true));
+    start(clients);
     List<Exchange<Long, Long>> exchanges =
         IntStream.range(0, MAX_STREAMS / (clients == 0 ? 4 : 2)).mapToObj(number -> open(number, 30_000)).toList();
     scenario.await(Future.all(exchanges.stream().map(exchange -> exchange.write(1_000L)).toList()));
@@ -233,18 +233,6 @@ class SimulatedIdleExchangesTest {
     assertThat(requests).as("no handler was called in vain").isEqualTo(before);
     scenario.await(patient);
     scenario.await(busy);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 12})
-  void anOptionFailsARefusedExchangeAtOnce(int clients) {
-    start(clients, limits -> limits.setMaxStreams(MAX_STREAMS).setFailRefusedExchanges(true));
-    occupy(clients, 8_000);
-    Future<Void> written = open(0, 30_000).write(1L);
-    run(50);
-    assertThat(written.cause()).hasMessageContaining("stream.maxStreams").extracting("code")
-        .isEqualTo(ErrorCode.OVERLOADED);
-    assertThat(leader.messenger().overloads().total()).isOne();
   }
 
   @Test

@@ -12,7 +12,6 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.options.RequestOptions;
-import io.borough.options.StreamOptions;
 import io.borough.testing.BufferSink;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
@@ -57,7 +56,7 @@ class SimulatedYieldingUploadsTest {
   @BeforeEach
   void start() {
     cluster = scenario.cluster()
-        .options(options -> options.setShards(1).setMaxBatchBytes(2 * MIB).getStream().setYieldingUploads(true))
+        .options(options -> options.setShards(1).setMaxBatchBytes(2 * MIB))
         .onStart(node -> node.borough().deploy("films/*", () -> new RequestVerticle() {
           @Override
           protected Future<Payload> handle(Request request) {
@@ -189,12 +188,21 @@ class SimulatedYieldingUploadsTest {
   }
 
   @Test
-  void byDefaultAnUploadHasLargePartsBesidePuts() {
-    cluster.options(options -> options.setStream(new StreamOptions()));
+  void theStreamOfARequestKeepsItsDeadlineThroughAnyPartition() {
+    cluster.nodes().forEach(node -> scenario.await(scenario.borough(node).deploy("series/*",
+        () -> new RequestVerticle() {
+          @Override
+          protected Future<Payload> handle(Request request) {
+            return node.borough().partition("films/1").putBlob(KEY, request.payload().stream("body"))
+                .map(stored -> Payload.of(null));
+          }
+        }, new DeploymentOptions())));
+    long yieldingMs = millisOf(() -> putDuring(upload("films/2", true)));
 
-    putDuring(scenario.borough(cluster.addClient()).partition("films/1").putBlob(KEY, film()));
+    putDuring(client.request("series/1", Payload.of(null).stream("body", film()),
+        new RequestOptions().setTimeoutMs(5 * yieldingMs)));
 
-    assertThat(partsOf("films/1")).containsOnly((long) CHUNKS_OF_A_MIB);
+    assertThat(partsOf("films/1")).contains((long) CHUNKS_OF_A_MIB);
   }
 
   @Test

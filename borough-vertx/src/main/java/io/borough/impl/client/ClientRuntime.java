@@ -73,7 +73,7 @@ public final class ClientRuntime {
   /** Creates the calling side of a node that is given its time. */
   public ClientRuntime(BoroughOptions options, Ticker ticker, NodeClock clock) {
     this.options = options;
-    this.state = new ClientState(ticker, clock, options.getStream());
+    this.state = new ClientState(ticker, clock);
     this.traffic = new HandlerTraffic(ticker, state::patternOf, () -> {
       ClientState.Parts now = state.partsOrNull();
       return now == null ? null : now.messenger().overloads();
@@ -88,10 +88,6 @@ public final class ClientRuntime {
   /** Returns the node's ticker, also while the node does not run. */
   public Ticker ticker() {
     return state.ticker();
-  }
-
-  public boolean refusesSpentSources() {
-    return state.refusesSpentSources();
   }
 
   /** Returns the clocks that the log's time follows, also while the node does not run. */
@@ -146,7 +142,7 @@ public final class ClientRuntime {
     RequestRouter router = new RequestRouter(vertx, messenger, membership, routes,
         options.getStream().getMaxPendingCalls());
     exchanges = new ExchangeClient(vertx, router, messenger.budget().writeQueues(), cluster::request, membership,
-        streams.room(), options.getStream().isFailRefusedExchanges(), traffic());
+        streams.room(), traffic());
     state.open(new ClientState.Parts(vertx, messenger, membership, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
             partition -> membership.turnsOf(partition) != null, membership::describePatterns),

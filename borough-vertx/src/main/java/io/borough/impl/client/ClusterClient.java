@@ -226,12 +226,13 @@ public final class ClusterClient {
     }
     try {
       RequestOptions options = withPrincipal(requestOptions, origin);
-      Future<Void> examined = SentStreams.requireUnspent(payload, state.refusesSpentSources());
+      Future<Void> examined = SentStreams.requireUnspent(payload);
       if (examined != null) {
         RequestOptions own = new RequestOptions(options);
+        Payload kept = PayloadCopies.snapshot(payload);
         Promise<Void> checked = CallerContext.promise(state.parts().vertx());
         examined.onComplete(checked);
-        return checked.future().compose(unspent -> request(partition, payload, own, callStack, origin, place),
+        return checked.future().compose(unspent -> request(partition, kept, own, callStack, origin, place),
             cause -> unsent(payload, RequestClient.metIn(partition, Failures.of(cause))));
       }
       return SentRequest.isObserved(interceptors)
@@ -261,7 +262,8 @@ public final class ClusterClient {
   private Future<Payload> requestObserved(String partition, Payload payload, RequestOptions given,
       List<String> callStack, CallOrigin origin, RunPlace place) {
     ClientState.Parts parts = state.parts();
-    Payload own = PayloadCopies.withHeaders(payload == null ? Payload.of(null) : payload, given.getHeaders());
+    Payload own = PayloadCopies.withHeaders( // an interceptor may let the request go on later
+        payload == null ? Payload.of(null) : PayloadCopies.snapshot(payload), given.getHeaders());
     RequestOptions options = new RequestOptions(given).setHeaders(MultiMap.caseInsensitiveMultiMap());
     CallTarget target =
         CallTarget.of(options.isRead() ? Kind.READ : Kind.REQUEST, partition, patternOf(partition), own.headers());

@@ -47,7 +47,10 @@ public final class ForeignStream<T> extends QueuedStream<T, T> {
       if (!listens || SourceClaim.isRead(source)) { // another wrapper or call may have set its handlers since
         listen();
       }
-      source.handler(item -> post(() -> take(item)));
+      source.handler(item -> {
+        T kept = Sources.keep(source, item);
+        post(() -> take(kept));
+      });
     }
     source.fetch(1);
   }

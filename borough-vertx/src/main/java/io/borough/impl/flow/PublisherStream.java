@@ -90,9 +90,10 @@ public final class PublisherStream<T> extends QueuedStream<T, T> implements FedS
       }
       long left = requested.decrementAndGet();
       if (left >= 0) {
+        T kept = Sources.keep(item);
         post(() -> {
           expected--;
-          add(item);
+          add(kept);
         });
       } else if (left == -1) {
         post(() -> fail(new IllegalStateException("the publisher has sent more items than were requested")));

@@ -4,25 +4,18 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.error.Failures;
-import io.borough.impl.log.EscapingLog;
-import io.borough.impl.log.LogLimiter;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.file.AsyncFile;
-import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpServerFileUpload;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.streams.ReadStream;
 import java.lang.ref.WeakReference;
-import java.time.Duration;
 import java.util.function.Function;
 
 /**
  * One use of an application's source by a call. A source of which a call has taken something is <i>spent</i>: its rest
- * would pass for the whole. Later calls refuse one of Borough's own streams, an HTTP body, and a file that was not
- * moved back, which shows by giving more than was left of it. Any other source may begin again or be meant to continue,
- * so it is refused only with {@code stream.refuseSpentSources}.
+ * would pass for the whole. Later calls refuse it, unless it is a file that was moved back, which shows by giving more
+ * than was left of it. A source is remembered only for as long as the application holds it.
  *
  * <p>Thread: any, one at a time.
  */
@@ -30,8 +23,6 @@ public final class Reading {
   /** A file's read length begins at the largest number, and no reading lowers it to this. */
   private static final long UNLIMITED = Long.MAX_VALUE / 2;
   private static final WeakStreamMap<Taken> SPENT = new WeakStreamMap<>();
-  private static final LogLimiter LIMITER = new LogLimiter(10, Duration.ofMinutes(1));
-  private static final EscapingLog LOG = new EscapingLog(Reading.class);
 
   private final ReadStream<?> source;
   private final AsyncFile file; // that the source is or wraps; otherwise null
@@ -71,10 +62,9 @@ public final class Reading {
    * Begins a use, without touching the source.
    *
    * @param name for messages, such as "the stream body"
-   * @param strict the option {@code stream.refuseSpentSources}
    * @throws BoroughException {@code INVALID_ARGUMENT} when the source is refused
    */
-  public static Reading of(ReadStream<?> source, String name, boolean strict) {
+  public static Reading of(ReadStream<?> source, String name) {
     ReadStream<?> inner = source;
     for (; inner instanceof Releasable own; inner = own.wrapped()) {
       if (SPENT.get(inner) != null) {
@@ -86,26 +76,9 @@ public final class Reading {
       // A file whose call has failed before its end may hold a buffer of that range, which only examine drops.
       return new Reading(source, file, former == null || former.ended && hasNewRange(file, former) ? null : former);
     } else if (former != null) {
-      if (strict || isHttpBody(inner)) {
-        throw spent(name);
-      }
-      warnOfSpent(inner);
+      throw spent(name);
     }
     return new Reading(source, null, null);
-  }
-
-  static boolean isHttpBody(ReadStream<?> source) {
-    return source instanceof HttpServerRequest || source instanceof HttpServerFileUpload
-        || source instanceof HttpClientResponse;
-  }
-
-  private static void warnOfSpent(ReadStream<?> source) {
-    String type = source.getClass().getName();
-    if (LIMITER.allowsDistinct(type)) {
-      LOG.warn("A stream of the class " + type + " is sent although an earlier call has read from it. Unless the stream"
-          + " begins again by itself, its rest passes for the whole. The option stream.refuseSpentSources refuses such"
-          + " a stream");
-    }
   }
 
   private static boolean hasNewRange(AsyncFile file, Taken former) {
@@ -114,11 +87,10 @@ public final class Reading {
   }
 
   /** Calls a function with a new use of a source, unless it is spent or another call reads it. */
-  public static <T> Future<T> use(ReadStream<?> source, Vertx vertx, boolean strict,
-      Function<Reading, Future<T>> call) {
+  public static <T> Future<T> use(ReadStream<?> source, Vertx vertx, Function<Reading, Future<T>> call) {
     Reading reading;
     try {
-      reading = of(source, "the stream", strict);
+      reading = of(source, "the stream");
     } catch (BoroughException spent) {
       return CallerContext.failed(vertx, spent);
     }
@@ -136,7 +108,7 @@ public final class Reading {
     }
     Promise<Void> checked = CallerContext.promise(vertx);
     reading.examine("the stream").onComplete(checked);
-    return checked.future().compose(unspent -> use(source, vertx, strict, call));
+    return checked.future().compose(unspent -> use(source, vertx, call));
   }
 
   private static BoroughException spent(String name) {

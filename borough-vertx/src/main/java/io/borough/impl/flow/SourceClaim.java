@@ -3,20 +3,12 @@ package io.borough.impl.flow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.error.Failures;
-import io.borough.impl.log.EscapingLog;
-import io.borough.impl.log.LogLimiter;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.file.AsyncFile;
-import io.vertx.core.http.WebSocketBase;
-import io.vertx.core.net.NetSocket;
-import io.vertx.core.parsetools.JsonParser;
-import io.vertx.core.parsetools.RecordParser;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.lang.ref.WeakReference;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -26,18 +18,14 @@ import java.util.function.Supplier;
 /**
  * A call's claim to a source, open from when the call gets the source until it reads no more. Of the calls whose claims
  * are open at once, the first that {@linkplain #take takes} the source reads it, and the others have lost: they must
- * not touch the source any more. This holds for the streams of Borough and of Vert.x. Any other source may serve
- * several handlers, so its second reader only causes a warning.
+ * not touch the source any more. All wrappers of a source count as that source.
  *
  * <p>The call must hold its claim, because one that nothing holds counts as closed. Thread: any.
  */
 public final class SourceClaim {
   private static final WeakStreamMap<Claims> CLAIMS = new WeakStreamMap<>(); // by the innermost stream
-  private static final LogLimiter LIMITER = new LogLimiter(10, Duration.ofMinutes(1));
-  private static final EscapingLog LOG = new EscapingLog(SourceClaim.class);
 
   private final ReadStream<?> source;
-  private final ReadStream<?> single; // the innermost stream of the source that has only one handler, or null
   private final Claims claims;
   private volatile boolean reads;
   private volatile boolean lost;
@@ -89,8 +77,7 @@ public final class SourceClaim {
 
   private SourceClaim(ReadStream<?> source) {
     this.source = source;
-    this.single = singleOf(source);
-    this.claims = CLAIMS.getOrPut(innermost(source), Claims::new);
+    this.claims = CLAIMS.getOrPut(Sources.innermost(source), Claims::new);
   }
 
   /** Opens a claim, without touching the source. It is lost at once when another call reads the source. */
@@ -122,11 +109,7 @@ public final class SourceClaim {
 
   /** Pauses a source or sets its handlers, and no call begins to read meanwhile. Returns false if one reads it. */
   public static boolean unlessRead(ReadStream<?> source, Runnable change) {
-    if (singleOf(source) == null) {
-      change.run();
-      return true;
-    }
-    return CLAIMS.getOrPut(innermost(source), Claims::new).prepare(() -> !isRead(source), change);
+    return CLAIMS.getOrPut(Sources.innermost(source), Claims::new).prepare(() -> !isRead(source), change);
   }
 
   /** Returns whether a call reads a source or may yet do so, so that no other may release it. */
@@ -135,10 +118,8 @@ public final class SourceClaim {
   }
 
   private static boolean has(ReadStream<?> source, Predicate<SourceClaim> test) {
-    ReadStream<?> single = singleOf(source);
-    Claims claims = single == null ? null : CLAIMS.get(innermost(source));
-    return claims != null && (claims.examination() != null
-        || !claims.matching(claim -> claim.single == single && test.test(claim)).isEmpty());
+    Claims claims = CLAIMS.get(Sources.innermost(source));
+    return claims != null && (claims.examination() != null || !claims.matching(test).isEmpty());
   }
 
   /** Examines a file that no call reads, or joins the examination that is under way. No call takes it meanwhile. */
@@ -159,32 +140,8 @@ public final class SourceClaim {
     return examined.future();
   }
 
-  private static ReadStream<?> wrappedBy(ReadStream<?> source) {
-    return source instanceof Releasable own ? own.wrapped() : null;
-  }
-
-  private static ReadStream<?> innermost(ReadStream<?> source) {
-    ReadStream<?> inner = wrappedBy(source);
-    return inner == null ? source : innermost(inner);
-  }
-
-  private static ReadStream<?> singleOf(ReadStream<?> source) {
-    ReadStream<?> single = null;
-    for (ReadStream<?> each = source; each != null; each = wrappedBy(each)) {
-      single = hasOneHandler(each) ? each : single;
-    }
-    return single;
-  }
-
-  private static boolean hasOneHandler(ReadStream<?> source) {
-    return source instanceof PullStream || source instanceof Releasable own && own.wrapped() == null
-        || source instanceof AsyncFile || Reading.isHttpBody(source) || source instanceof NetSocket
-        || source instanceof WebSocketBase || source instanceof RecordParser || source instanceof JsonParser
-        || source instanceof MessageConsumer;
-  }
-
   private List<SourceClaim> rivals() {
-    return claims.matching(other -> other != this && single != null && other.single == single);
+    return claims.matching(other -> other != this);
   }
 
   /** Makes this call the source's reader before it first reads, and returns false when it has lost instead. */
@@ -206,11 +163,6 @@ public final class SourceClaim {
       reads = true;
       rivals().forEach(SourceClaim::lose);
     }
-    String type = innermost(source).getClass().getName();
-    if (isReadTwice() && LIMITER.allowsDistinct(type)) {
-      LOG.warn("A stream of the class " + type + " is read by two calls at once. Unless the stream serves several"
-          + " handlers, a part of it passes for the whole. With one ItemStream.of(stream) the second call fails");
-    }
     return true;
   }
 
@@ -218,11 +170,6 @@ public final class SourceClaim {
   public void lose() {
     lost = true;
     claims.remove(this);
-  }
-
-  /** Returns whether another call reads the source too, which only one of an unknown class allows. */
-  public boolean isReadTwice() {
-    return !claims.matching(other -> other != this && other.reads).isEmpty();
   }
 
   public boolean isLost() {
@@ -258,18 +205,33 @@ public final class SourceClaim {
   }
 
   /**
-   * Takes the source and pipes it. The destination is ended only when the source has ended.
+   * Takes the source and pipes it, unless it is spent. The destination is ended only when the source has ended.
    *
    * @param items the source
    * @param over completes when the destination takes nothing more
    */
   public <T> Future<Void> pipe(ReadStream<T> items, WriteStream<T> destination, Future<?> over) {
-    if (!take()) {
+    if (lost) {
       return Future.failedFuture(refusal());
     }
+    Reading reading;
+    try {
+      reading = Reading.of(source, "the stream");
+    } catch (BoroughException spent) {
+      return Future.failedFuture(spent);
+    }
+    if (reading.isDoubtfulFile()) {
+      return reading.examine("the stream").compose(_ -> pipe(items, destination, over));
+    } else if (!take()) {
+      return Future.failedFuture(refusal());
+    }
+    reading.took(0); // a pipe reads at once, and does not show its items
     over.onComplete(done -> close());
-    return items.pipe().endOnComplete(false).to(destination).andThen(done -> close())
-        .compose(ended -> destination.end());
+    return items.pipe().endOnComplete(false).to(destination).andThen(done -> close()).compose(ended -> {
+      reading.took(0);
+      reading.ended();
+      return destination.end();
+    });
   }
 
   /** Notes that the call reads no more. May be called again. */

@@ -6,6 +6,7 @@ import io.borough.impl.log.EscapingLog;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.AsyncFile;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpServerFileUpload;
@@ -122,6 +123,27 @@ public final class Sources {
       }
       ended.run();
     };
+  }
+
+  /** Returns the stream whose elements a source passes on through Borough's wrappers, or else the source. */
+  public static ReadStream<?> innermost(ReadStream<?> source) {
+    return source instanceof Releasable own && own.wrapped() != null ? innermost(own.wrapped()) : source;
+  }
+
+  /**
+   * Returns an element for use after its handler has returned. A buffer is copied, unless its source is known never to
+   * fill it again.
+   */
+  public static <T> T keep(ReadStream<?> source, T element) {
+    return source instanceof Releasable own && own.wrapped() == null || source instanceof ForeignStream
+        || source instanceof AsyncFile || source instanceof HttpServerRequest || source instanceof HttpClientResponse
+        ? element : keep(element);
+  }
+
+  /** Returns an element that its owner may change once this call has returned, if it is a buffer. */
+  @SuppressWarnings("unchecked") // a buffer's copy is a buffer
+  public static <T> T keep(T element) {
+    return element instanceof Buffer bytes ? (T) bytes.copy() : element;
   }
 
   private static void drainAfterResponse(Vertx vertx, HttpServerRequest upload) {

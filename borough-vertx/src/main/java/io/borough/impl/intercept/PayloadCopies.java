@@ -5,9 +5,12 @@ import io.borough.impl.payload.LayeredHeaders;
 import io.borough.impl.payload.SentStreams;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Copies payloads before headers are added: the application may send its own payload again, in another call. */
 public final class PayloadCopies {
@@ -25,6 +28,18 @@ public final class PayloadCopies {
     Payload copy = Payload.received(body, headers, streams);
     SentStreams.forward(copy, payload);
     return copy;
+  }
+
+  /** Returns a copy that stays as it is when the application changes its buffer, its JSON or its headers. */
+  public static Payload snapshot(Payload payload) {
+    Object body = switch (payload.rawBody()) {
+      case Buffer bytes -> bytes.copy();
+      case byte[] bytes -> bytes.clone();
+      case JsonObject json -> json.copy(Function.identity());
+      case JsonArray json -> json.copy(Function.identity());
+      case null, default -> payload.rawBody();
+    };
+    return of(payload, body, LayeredHeaders.copyOf(payload.headers()));
   }
 
   /** Returns a copy with further headers, which replace the payload's headers of the same names. */

@@ -183,7 +183,7 @@ public abstract class AbstractNode implements Borough, HandlerTraffic.Host {
     Context context = CallerContext.of(client.vertx());
     return new FollowingStream<>(context, (delayMs, task) -> context.owner().setTimer(delayMs, now -> task.run()),
         client::isOpen, after, Objects.requireNonNull(subscribe, "subscribe"),
-        Objects.requireNonNull(cursor, "cursor"), client.ticker(), client.refusesSpentSources());
+        Objects.requireNonNull(cursor, "cursor"), client.ticker());
   }
 
   @Override

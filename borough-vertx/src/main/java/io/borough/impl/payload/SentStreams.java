@@ -37,13 +37,12 @@ public interface SentStreams {
   /**
    * Refuses a payload, which may be null, with a {@linkplain Reading spent} stream.
    *
-   * @param strict the option {@code stream.refuseSpentSources}
    * @return null when the payload may be sent. Otherwise it must be checked again once the future has succeeded
    */
-  static Future<Void> requireUnspent(Payload payload, boolean strict) {
+  static Future<Void> requireUnspent(Payload payload) {
     if (payload != null) {
       for (String name : payload.streamNames()) {
-        Reading reading = Reading.of(payload.stream(name), "the stream " + name, strict);
+        Reading reading = Reading.of(payload.stream(name), "the stream " + name);
         if (reading.isDoubtfulFile()) {
           return reading.examine("the stream " + name);
         }

@@ -1,6 +1,7 @@
 package io.borough.impl.stream;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.async.Deadline;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
@@ -67,6 +68,12 @@ public interface InboundStream extends ReadStream<Buffer> {
 
   /** Reports the stream's progress to a deadline, and to the sender. Called before the stream is read. */
   void watch(IdleDeadline deadline);
+
+  /** Sets until when an upload of the stream may yield, because the stream's request has a fixed deadline. */
+  void setPatience(Deadline until);
+
+  /** Returns what {@link #setPatience} was given, or null. */
+  Deadline patience();
 
   /** Shows each frame to an observer when it arrives. Called on the stream's context, before the first frame. */
   void observe(Handler<Buffer> observer);

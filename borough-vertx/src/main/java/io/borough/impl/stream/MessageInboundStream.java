@@ -7,6 +7,7 @@ import static io.borough.impl.invariant.Invariants.onThreadOf;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.error.Failures;
 import io.borough.impl.flow.PullStream;
@@ -42,6 +43,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   private final Promise<Void> ended = Promise.promise();
   private volatile IdleDeadline deadline; // null without an idle timeout
   private volatile boolean failsOnUndeploy;
+  private volatile Deadline patience; // null unless the stream is of a request with a fixed deadline
   private volatile boolean fetched; // demand was asked for
   private volatile boolean abandoned;
   private volatile boolean passedOn; // piped to another stream, whose reader alone counts
@@ -227,6 +229,16 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   @Override
   public void failOnUndeploy() {
     failsOnUndeploy = true;
+  }
+
+  @Override
+  public void setPatience(Deadline until) {
+    patience = until;
+  }
+
+  @Override
+  public Deadline patience() {
+    return patience;
   }
 
   @Override

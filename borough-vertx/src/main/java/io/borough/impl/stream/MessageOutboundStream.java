@@ -118,8 +118,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       return;
     }
     try {
-      reading = source instanceof RepeatableStream ? null
-          : Reading.of(source, "the stream", streams.refusesSpentSources());
+      reading = source instanceof RepeatableStream ? null : Reading.of(source, "the stream");
       if (reading != null && reading.isDoubtfulFile()) {
         examining = true;
         reading.examine("the stream").onComplete(found -> CallerContext.runLater(context, () -> examined(found)));
@@ -145,7 +144,8 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     });
     source.endHandler(end -> {
       takeWhileOpen();
-      passOn(this::sourceExhausted);
+      // A source with several handlers tells its end also to a call that has lost it, and has got nothing.
+      passOn(claim.isLost() ? () -> sourceFailed(SourceClaim.refusal()) : this::sourceExhausted);
     });
   }
 
@@ -209,8 +209,6 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
         throw SourceClaim.refusal();
       } else if ((claim.wasShared() || !listens) && !sourceEnded) {
         listen();
-      } else if (reading != null && streams.refusesSpentSources() && claim.isReadTwice()) {
-        Reading.of(source, "the stream", true); // the other call may have read since this one began
       }
       note(use -> use.lastsUntil(ended.future()));
       note(Reading::began);
@@ -290,10 +288,11 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
 
   // The source, on its own thread
 
-  private void read(Buffer buffer) {
-    if (buffer.length() == 0) {
+  private void read(Buffer given) {
+    if (given.length() == 0) {
       return;
     }
+    Buffer buffer = source instanceof RepeatableStream ? given : Sources.keep(source, given);
     if (reading != null) {
       reading.took(buffer.length());
     }

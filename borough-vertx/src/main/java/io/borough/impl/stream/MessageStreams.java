@@ -87,10 +87,6 @@ public final class MessageStreams implements StreamTransport {
     return messenger.ticker();
   }
 
-  boolean refusesSpentSources() {
-    return options.isRefuseSpentSources();
-  }
-
   /** Opens the transport of a cluster's node. */
   public static Future<MessageStreams> open(Vertx vertx, FrameMessenger messenger, StreamOptions options) {
     MessageStreams streams = new MessageStreams(vertx, messenger, options);

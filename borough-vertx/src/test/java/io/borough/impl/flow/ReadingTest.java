@@ -66,11 +66,11 @@ class ReadingTest {
   void readsAfterTheRetrysStartDoNotMakeASpentFileLookMovedBack(int lateBytes) {
     Future<Void> examined = onContext(() -> {
       Promise<Void> released = Promise.promise();
-      Reading first = Reading.of(file, "the stream", false);
+      Reading first = Reading.of(file, "the stream");
       first.lastsUntil(released.future());
       read(first, 0, 1_000);
       first.stopped();
-      Future<Void> retry = Reading.of(file, "the stream", false).examine("the stream");
+      Future<Void> retry = Reading.of(file, "the stream").examine("the stream");
       read(first, 1_000, lateBytes);
       if (1_000 + lateBytes == BYTES) {
         first.ended();
@@ -86,12 +86,12 @@ class ReadingTest {
   @Test
   void aLateReadOfTheFormerCallCostsAFileThatWasMovedBackNoByte(Vertx vertx) {
     Future<Long> sent = onContext(() -> {
-      Reading first = Reading.of(file, "the stream", false);
+      Reading first = Reading.of(file, "the stream");
       read(first, 0, 1_000);
       first.stopped();
       file.setReadPos(0);
       Future<Void> late = vertx.timer(150).onSuccess(now -> read(first, 0, 1_000));
-      return Future.all(late, Reading.of(file, "the stream", false).examine("the stream"))
+      return Future.all(late, Reading.of(file, "the stream").examine("the stream"))
           .compose(both -> file.resume().collect(Collectors.summingLong(Buffer::length)));
     });
 
@@ -103,11 +103,11 @@ class ReadingTest {
   void aFileThatACallStillReadsIsRefusedWhereverItStands(Vertx vertx) {
     Promise<Void> firstCall = Promise.promise();
     Future<String> second = onContext(() -> {
-      Reading.use(file, vertx, false, first -> {
+      Reading.use(file, vertx, first -> {
         read(first, 0, 1_000);
         return firstCall.future();
       });
-      return Reading.use(file.setReadPos(0), vertx, false, reading -> Future.succeededFuture("read"));
+      return Reading.use(file.setReadPos(0), vertx, reading -> Future.succeededFuture("read"));
     });
 
     assertThat(failure(second)).hasMessageContaining("was sent before");
@@ -127,7 +127,7 @@ class ReadingTest {
 
   private static WeakReference<ReadStream<Buffer>> sourceOfAnAbandonedCall() {
     ReadStream<Buffer> source = ListStream.ofNumbers(3, "", null);
-    Reading reading = Reading.of(source, "the stream", false);
+    Reading reading = Reading.of(source, "the stream");
     reading.lastsUntil(Promise.<Void>promise().future().onComplete(released -> source.pause()));
     reading.took(1);
     return new WeakReference<>(source);

@@ -56,7 +56,6 @@ final class Launchers implements AutoCloseable {
       String name = "node-" + (i + 1);
       JsonObject options = JsonObject.of("dataDir", folder.resolve(name).toString(),
           "transport", "SOCKETS", "port", nodePorts.get(i), "base", base, // Borough's own ports, not Hazelcast's
-          "stream", JsonObject.of("refuseSpentSources", true), // so that no retry sends only the rest of a stream
           "shards", 2, "placement", JsonObject.of("tickMs", 100)); // so that the copies are made soon
       nodes.add(start(name, MediaNode.class, JsonObject.of("borough", options, "http.port", httpPorts.get(i)),
           hazelcastPorts.get(i)));

@@ -41,7 +41,6 @@ class RecorderTest {
     String film = Files.write(folder.resolve("film"), new byte[300_000]).toString();
     BoroughOptions options = optionsOfANodeIn("data");
     // snippet: recorder-deploy
-    options.getStream().setRefuseSpentSources(true);
     Future<Payload> reply = vertx.deployVerticle(new BoroughVerticle(options))
         .compose(node -> vertx.deployVerticle(Recorder::new, new DeploymentOptions().setInstances(4)))
         .compose(handlers -> vertx.fileSystem().open(film, new OpenOptions().setWrite(false)))

@@ -286,30 +286,25 @@ class SharedSourcesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"request", "blob"})
-  void anApplicationsSourceWithSeveralHandlersServesBothCalls(String way) {
-    Broadcast source = new Broadcast(2);
-    assertThat(atOnce(() -> read(way, source), () -> read(way, source))).containsExactly("3", "3");
+  void anApplicationsSourceHasOneReader(String way) {
+    Broadcast source = new Broadcast();
+    assertOneReader(atOnce(() -> read(way, source), () -> read(way, source)), 3);
   }
 
   @Test
   void anApplicationsSourceHasOneReaderAsAnItemStream() {
-    ItemStream<Buffer> source = ItemStream.of(new Broadcast(1));
+    ItemStream<Buffer> source = ItemStream.of(new Broadcast());
     assertOneReader(atOnce(() -> read("request", source), () -> read("request", source)), 3);
   }
 
-  /** Gives one buffer and the end to all of its handlers, once it has so many. */
+  /** Gives one buffer and the end to all of its handlers, once it has one. */
   private static final class Broadcast implements ReadStream<Buffer> {
     private final List<Handler<Buffer>> handlers = new ArrayList<>();
     private final List<Handler<Void>> ends = new ArrayList<>();
-    private final int awaited;
-
-    Broadcast(int awaited) {
-      this.awaited = awaited;
-    }
 
     @Override
     public Broadcast handler(Handler<Buffer> next) {
-      if (next != null && handlers.add(next) && handlers.size() == awaited) {
+      if (next != null && handlers.add(next) && handlers.size() == 1) {
         NODE.vertx().runOnContext(now -> {
           List.copyOf(handlers).forEach(each -> each.handle(Buffer.buffer("all")));
           List.copyOf(ends).forEach(each -> each.handle(null));

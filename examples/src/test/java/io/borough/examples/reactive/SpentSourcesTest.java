@@ -13,9 +13,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.options.RequestOptions;
-import io.borough.options.StreamOptions;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.CapturedLog;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -59,7 +57,6 @@ class SpentSourcesTest {
   private static final Buffer KEY = Buffer.buffer("key");
 
   private static volatile ReadStream<Buffer> replied;
-  private static Borough strict; // a client with refuseSpentSources
 
   private final List<AsyncFile> files = new ArrayList<>();
 
@@ -68,8 +65,6 @@ class SpentSourcesTest {
 
   @BeforeAll
   static void deploy() {
-    strict = NODE.client(options -> options.setRequestTimeoutMs(PATIENT.getTimeoutMs())
-        .setStream(new StreamOptions(options.getStream()).setRefuseSpentSources(true)));
     NODE.serve("busy", request -> Future.future(refused -> request.payload().stream("body").exceptionHandler(e -> { })
         .handler(first -> {
           request.payload().stream("body").pause();
@@ -122,10 +117,6 @@ class SpentSourcesTest {
 
   private static Future<String> send(String partition, Payload payload) {
     return call(() -> NODE.borough().request(partition, payload, PATIENT)).map(Payload::body);
-  }
-
-  private static Future<String> sendStrictly(Payload payload) {
-    return call(() -> strict.request("count", payload, PATIENT)).map(Payload::body);
   }
 
   private static Payload refused(Payload payload) {
@@ -254,44 +245,31 @@ class SpentSourcesTest {
     Future<Long> stored = call(() -> partition().putBlob(KEY, ticks));
     assertThat(failure(stored.recover(cause -> Future.failedFuture(ErrorCode.INTERNAL.failure("" + cause)))))
         .hasMessageContaining("hiccup");
-    assertSpent(call(() -> strict.partition("spent").putBlob(KEY, ticks)), "the stream");
-    assertSpent(call(() -> strict.partition("spent").importFrom(ticks)), "the stream");
-    assertSpent(call(() -> strict.<Buffer, Integer>follow(0, after -> Future.succeededFuture(ticks), Buffer::length)
+    assertSpent(call(() -> partition().putBlob(KEY, ticks)), "the stream");
+    assertSpent(call(() -> partition().importFrom(ticks)), "the stream");
+    assertSpent(call(() -> NODE.borough()
+        .<Buffer, Integer>follow(0, after -> Future.succeededFuture(ticks), Buffer::length)
         .collect(Collectors.toList())), "the stream");
   }
 
   @Test
-  void theOptionRefusesAnApplicationsOwnSourceAlsoAsItems() {
+  void anApplicationsOwnSourceIsRefusedAlsoAsItems() {
     Ticks ticks = new Ticks(false);
     refused(Payload.of(null).items("body", Object.class, ticks));
-    assertSpent(sendStrictly(Payload.of(null).items("body", Object.class, ticks)), "the stream body");
-    assertSpent(sendStrictly(with(ticks)), "the stream body");
+    assertSpent(send("count", Payload.of(null).items("body", Object.class, ticks)), "the stream body");
+    assertSpent(send("count", with(ticks)), "the stream body");
   }
 
   @Test
-  void theOptionRefusesASourceThatHasEnded() {
+  void aSourceThatHasEndedIsRefused() {
     Ticks ticks = new Ticks(false);
     ticks.left = 3;
     assertThat(await(send("count", with(ticks)))).isEqualTo("3000");
-    assertSpent(sendStrictly(with(ticks)), "the stream body");
+    assertSpent(send("count", with(ticks)), "the stream body");
   }
 
   @Test
-  void withoutTheOptionAnApplicationsOwnSourceIsSentAgainWithOneWarning() {
-    Ticks ticks = new Ticks(false);
-    refused(with(ticks));
-    try (CapturedLog log = new CapturedLog()) {
-      for (int buffers : List.of(3, 2, 0)) {
-        ticks.left = buffers;
-        assertThat(await(send("count", with(ticks)))).isEqualTo("" + buffers * 1_000);
-      }
-      assertThat(log.text()).containsOnlyOnce(Ticks.class.getName())
-          .contains("its rest passes for the whole", "stream.refuseSpentSources");
-    }
-  }
-
-  @Test
-  void theBodiesOfHttpAreRefusedWithoutTheOption() {
+  void theBodiesOfHttpAreRefused() {
     Promise<String> upload = Promise.promise();
     HttpServer server = await(NODE.vertx().createHttpServer().requestHandler(request -> {
       request.response().setChunked(true).write("a part");

@@ -48,7 +48,7 @@ final class RunResultWait {
     Vertx vertx = exchange.context().owner();
     Subscription<Buffer> statuses = new FollowingStream<Buffer, Long>(exchange.context(),
         (delayMs, task) -> vertx.setTimer(delayMs, fired -> task.run()), () -> !node.stopping(), 0L, after -> watch(),
-        chunk -> ++chunks, exchange.ticker(), true);
+        chunk -> ++chunks, exchange.ticker());
     long timer = vertx.setTimer(exchange.remainingMs(), fired -> timeIsUp());
     exchange.handOverDeadline();
     exchange.setEndless(); // the wait is no latency, and must not delay the node's stop

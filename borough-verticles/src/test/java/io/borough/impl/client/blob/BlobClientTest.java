@@ -53,7 +53,7 @@ public class BlobClientTest {
   private static BlobClient blobOf(Partition partition, Context context) {
     PartitionClient real = ((PartitionClient) shared.borough().partition(partition.name())).ofUpload();
     return new BlobClient(partition, real::parts, (ContextInternal) context, SizeLimits.of(new BoroughOptions()), KEY,
-        NodeClock.SYSTEM, Environment.SYSTEM, false);
+        NodeClock.SYSTEM, Environment.SYSTEM);
   }
 
   /** Stores 100,000 bytes with a partition that loses replies, and returns the code of the failure. */

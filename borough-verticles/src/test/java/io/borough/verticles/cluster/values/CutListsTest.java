@@ -1,6 +1,7 @@
 package io.borough.verticles.cluster.values;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,16 +12,21 @@ import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.TypedEntry;
 import io.borough.TypedTurn;
+import io.borough.View;
+import io.borough.ViewRow;
 import io.borough.WriteBatch;
 import io.borough.codec.Codec;
+import io.borough.error.ErrorCode;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -70,11 +76,42 @@ public class CutListsTest {
   }
 
   @Test
-  void aListWithoutALimitSaysThatItEndsAtTenThousand() {
+  void aListThatTheBoundOfTenThousandWouldCutFails() {
     Partition partition = filled("many", 10_001);
-    assertThat(shown(await(partition.list(new ScanOptions())))).isEqualTo("10000 cut");
+    NODE.borough().turns("many", turn -> turn.list(new ScanOptions()).map(all -> Payload.of(all.size())));
+    assertThat(failure(partition.list(new ScanOptions())).code()).isEqualTo(ErrorCode.BATCH_TOO_LARGE);
+    assertThat(failure(partition.list(limit(20_000))).code()).isEqualTo(ErrorCode.BATCH_TOO_LARGE);
+    assertThat(failure(NODE.borough().request("many", Payload.of(null)))).hasMessageContaining("at most 10000");
+    assertThat(failure(NODE.borough().partition("unwritten").transact(transaction -> {
+      LongStream.range(0, 10_001).forEach(number -> transaction.put(key(number), key(number)));
+      return transaction.list(new ScanOptions());
+    })).code()).isEqualTo(ErrorCode.BATCH_TOO_LARGE);
+    assertThat(shown(await(partition.list(limit(10_000))))).isEqualTo("10000 cut");
     assertThat(shown(await(partition.list(new ScanOptions().setGt(key(0)))))).isEqualTo("10000 all");
     assertThat(shown(await(partition.transact(transaction -> transaction.list(limit(1_000)))))).isEqualTo("1000 cut");
+  }
+
+  @Test
+  void largeTimersAreListedUpToTheLimit() {
+    Partition partition = NODE.borough().partition("timers");
+    Payload large = Payload.of(Buffer.buffer(new byte[60_000]));
+    await(Future.all(LongStream.range(0, 40)
+        .mapToObj(id -> partition.setTimer("" + id, Instant.now().plusSeconds(3_600), large)).toList()));
+
+    assertThat(List.of(39, 1_000)).map(limit -> shown(await(partition.timers(null, limit))))
+        .containsExactly("39 cut", "40 all");
+    assertThat(NODE.header("/partitions/timers/timers?limit=1000", "Borough-More")).isEqualTo("true");
+  }
+
+  @Test
+  void aViewIsNotCutUnlessItIsReadInPagesOrWithALimit() {
+    filled("viewed", View.MAX_PAGE_ROWS + 1);
+    View view = NODE.borough().view("cut", 1, "viewed", (_, entry) -> List.of(new ViewRow(entry.key(), entry.value())));
+    await(view.awaitCurrent(Duration.ofMinutes(1)));
+
+    assertThat(failure(view.list(new ScanOptions())).code()).isEqualTo(ErrorCode.BATCH_TOO_LARGE);
+    assertThat(await(view.list(new ScanOptions(), null)).more()).isTrue();
+    assertThat(await(view.list(limit(View.MAX_PAGE_ROWS))).more()).isTrue();
   }
 
   @Test

@@ -12,7 +12,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
-import io.borough.options.StreamOptions;
 import io.borough.options.Transport;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -50,8 +49,7 @@ public final class Program {
 
   public static void run(String folder, BiConsumer<String, String> report) throws Exception {
     BoroughOptions options = new BoroughOptions().setDataDir(Path.of(folder, "node").toString()).setShards(1)
-        .setTransport(Transport.SOCKETS).setHttpPort(0).setRequestTimeoutMs(60_000)
-        .setStream(new StreamOptions().setYieldingUploads(true));
+        .setTransport(Transport.SOCKETS).setHttpPort(0).setRequestTimeoutMs(60_000);
     Vertx vertx = Vertx.vertx();
     Borough borough = Borough.create(vertx, options);
     try {

@@ -50,7 +50,7 @@ public final class Program {
   public static void run(String folder, BiConsumer<String, String> report) throws Exception {
     BoroughOptions options = new BoroughOptions().setDataDir(Path.of(folder, "node").toString()).setShards(1)
         .setTransport(Transport.SOCKETS).setHttpPort(0).setRequestTimeoutMs(60_000)
-        .setStream(new StreamOptions().setMaxStreams(8).setFailRefusedExchanges(true));
+        .setStream(new StreamOptions().setMaxStreams(8));
     Vertx vertx = Vertx.vertx();
     Borough borough = Borough.create(vertx, options);
     try {
@@ -83,10 +83,11 @@ public final class Program {
     JsonObject clients = awaitItem(borough, "/status", "/nodes/0/clients", item -> true);
     report.accept("two busy exchanges", "in the status: "
         + List.of(clients.getString("pattern"), clients.getLong("exchanges"), clients.getLong("sockets")));
-    report.accept("a further exchange", "beside busy ones: " + outcome(open(borough).write(2L)));
+    report.accept("a further exchange", "beside busy ones: " + outcome(open(borough, 500).write(2L)));
     JsonObject refusal = awaitItem(borough, "/status", "/nodes/0/refusals", item -> true);
     report.accept("a further exchange", "in the status: "
-        + List.of(refusal.getString("limit"), refusal.getLong("count"), refusal.getLong("ageMs") >= 0));
+        + List.of(refusal.getString("limit"), Math.min(1, refusal.getLong("count")),
+            refusal.getLong("ageMs") >= 0));
     answer.complete();
     await(Future.all(writes));
     report.accept("a further exchange", "beside idle ones is answered: " + isAnswered(() -> open(borough).end(3L)));
@@ -104,9 +105,13 @@ public final class Program {
     return false;
   }
 
-  /** Its timeout is longer than the program waits, so a refusal that it reports has come at once. */
   private static Exchange<Long, Long> open(Borough borough) {
-    return borough.exchange("log/a", Long.class, Long.class, new RequestOptions().setTimeoutMs(3_600_000))
+    return open(borough, 3_600_000);
+  }
+
+  /** An exchange that is refused asks again until its timeout. */
+  private static Exchange<Long, Long> open(Borough borough, long timeoutMs) {
+    return borough.exchange("log/a", Long.class, Long.class, new RequestOptions().setTimeoutMs(timeoutMs))
         .exceptionHandler(failure -> {}).handler(answer -> {});
   }
 

@@ -61,18 +61,16 @@ public final class BlobClient {
   private final Buffer key;
   private final NodeClock clock;
   private final Environment environment;
-  private final boolean refusesSpentSources;
   private LongPredicate condition = revision -> true;
   private Transaction publishing; // the latest run of the transaction that ends a put
 
   public BlobClient(Partition partition, Function<Buffer, PartSender> senders, Context context, SizeLimits limits,
-      Buffer key, NodeClock clock, Environment environment, boolean refusesSpentSources) {
+      Buffer key, NodeClock clock, Environment environment) {
     this.partition = partition;
     this.senders = senders;
     this.context = context;
     this.limits = limits;
     this.clock = clock;
-    this.refusesSpentSources = refusesSpentSources;
     this.environment = environment;
     this.key = key.copy();
   }
@@ -145,7 +143,7 @@ public final class BlobClient {
 
   /** Stores a stream, with a time to live unless that is null. */
   public Future<Long> put(ReadStream<Buffer> stream, Duration ttl) {
-    return Reading.use(stream, context.owner(), refusesSpentSources, reading -> new Writer(ttl, reading).write(stream));
+    return Reading.use(stream, context.owner(), reading -> new Writer(ttl, reading).write(stream));
   }
 
   /** Returns the revision of the blob, after {@link #put} has succeeded. */

@@ -21,7 +21,6 @@ import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.stream.MessageStreams;
 import io.borough.impl.transport.peer.FrameMessenger;
-import io.borough.options.StreamOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
@@ -34,8 +33,6 @@ import io.vertx.core.Vertx;
 public final class ClientState {
   private final Ticker ticker;
   private final NodeClock clock;
-  private final boolean refusesSpentSources;
-  private final boolean hasYieldingUploads;
   private final ConflictCounts conflicts;
   private volatile Parts parts; // null while the node does not run
   private volatile WriteBundles bundles; // of the last parts
@@ -46,11 +43,9 @@ public final class ClientState {
       MessageStreams streams, RequestRouter router, RequestClient requests, ClientSessions sessions,
       ByteBudget.Account turnWrites, Feeds feeds, NodeBus bus, BlobMemory blobs, TransactionLines lines) {}
 
-  public ClientState(Ticker ticker, NodeClock clock, StreamOptions options) {
+  public ClientState(Ticker ticker, NodeClock clock) {
     this.ticker = ticker;
     this.clock = clock;
-    this.refusesSpentSources = options.isRefuseSpentSources();
-    this.hasYieldingUploads = options.isYieldingUploads();
     this.conflicts = new ConflictCounts(ticker);
   }
 
@@ -60,14 +55,6 @@ public final class ClientState {
 
   public NodeClock clock() {
     return clock;
-  }
-
-  public boolean refusesSpentSources() {
-    return refusesSpentSources;
-  }
-
-  boolean hasYieldingUploads() {
-    return hasYieldingUploads;
   }
 
   public ConflictCounts conflicts() {

@@ -24,6 +24,7 @@ import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.EncodedMutations;
 import io.borough.impl.error.Failures;
+import io.borough.impl.flow.Sources;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.ClockLagReply;
@@ -34,6 +35,7 @@ import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.stream.InboundStream;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ClusterIds;
 import io.borough.impl.topology.FeatureLevel;
@@ -45,6 +47,7 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -113,8 +116,14 @@ public final class PartitionCalls {
 
   /** Returns a sender for one upload or import, whose writes may yield to the other writes of the shard. */
   public PartitionCalls ofUpload() {
-    UploadPace own = new UploadPace(node.hasYieldingUploads() ? patience : deadlineAfter(0));
-    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, watch, patience, own);
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, origin, watch, patience, new UploadPace(patience));
+  }
+
+  /** Returns a sender whose uploads keep the deadline of the request whose stream they read, if it has a fixed one. */
+  public PartitionCalls reading(ReadStream<?> source) {
+    Deadline until = patience == null && Sources.innermost(source) instanceof InboundStream inbound
+        ? inbound.patience() : null;
+    return until == null ? this : ofRequest(until, watch);
   }
 
   /** Returns the pace of a sender that {@link #ofUpload} has made. */
@@ -141,10 +150,6 @@ public final class PartitionCalls {
 
   public NodeClock clock() {
     return node.clock();
-  }
-
-  public boolean refusesSpentSources() {
-    return node.refusesSpentSources();
   }
 
   public Environment environment() {

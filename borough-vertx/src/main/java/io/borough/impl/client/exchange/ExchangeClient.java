@@ -33,25 +33,19 @@ public final class ExchangeClient {
   private final Requester requester;
   private final Membership membership;
   private final StreamRoom room;
-  private final boolean failsWhenRefused;
   private final HandlerTraffic traffic;
   private final Set<ExchangeStream<?, ?>> open;
   private volatile boolean closed;
 
-  /**
-   * Makes a client without exchanges.
-   *
-   * @param failsWhenRefused the option {@code stream.failRefusedExchanges}
-   */
+  /** Makes a client without exchanges. */
   public ExchangeClient(Vertx vertx, RequestRouter router, ByteBudget.Account lender, Requester requester,
-      Membership membership, StreamRoom room, boolean failsWhenRefused, HandlerTraffic traffic) {
+      Membership membership, StreamRoom room, HandlerTraffic traffic) {
     this.vertx = vertx;
     this.router = router;
     this.lender = lender;
     this.requester = requester;
     this.membership = membership;
     this.room = room;
-    this.failsWhenRefused = failsWhenRefused;
     this.traffic = traffic;
     this.open = router.ticker().environment().newConcurrentSet();
   }
@@ -148,11 +142,6 @@ public final class ExchangeClient {
     @Override
     public StreamRoom room() {
       return room;
-    }
-
-    @Override
-    public boolean failsWhenRefused() {
-      return failsWhenRefused;
     }
   }
 }

@@ -96,9 +96,6 @@ final class ExchangeStream<I, A> extends PullStream<A, Exchange<I, A>> implement
     /** Returns the limits on this node's streams. */
     StreamRoom room();
 
-    /** Returns whether the exchange fails when an overloaded node refuses it, and does not ask again. */
-    boolean failsWhenRefused();
-
     /** Notes that unanswered items are sent again after a break. */
     void resends(ErrorCode cause);
   }
@@ -275,17 +272,14 @@ final class ExchangeStream<I, A> extends PullStream<A, Exchange<I, A>> implement
 
   private BoroughException timeout() {
     if (overload != null && (attempt == null || attempt.isOpening())) {
-      return refused("for " + target.timeoutMs() + " ms");
+      return ErrorCode.OVERLOADED.failure(
+          name() + " was refused for " + target.timeoutMs() + " ms: " + overload.getMessage(), overload);
     }
     String missing = items.size() > 0 ? " has had no answer to item " + items.firstNumber() + " for "
         : " has all its answers, but the handler has not ended its reply within ";
     return ErrorCode.TIMEOUT.failure(name() + missing + target.timeoutMs() + " ms"
         + (attempt != null && attempt.reply != null ? ", although the handler's reply is open" : "")
         + (lastBreak == null ? "" : "; the last failure was " + lastBreak), lastBreak);
-  }
-
-  private BoroughException refused(String when) {
-    return ErrorCode.OVERLOADED.failure(name() + " was refused " + when + ": " + overload.getMessage(), overload);
   }
 
   private void failed(Throwable cause) {
@@ -300,9 +294,7 @@ final class ExchangeStream<I, A> extends PullStream<A, Exchange<I, A>> implement
     leaveAttempt(failure);
     lastBreak = items.size() > 0 ? failure : null;
     overload = unreplied && !mayBeHandled && failure.code() == ErrorCode.OVERLOADED ? failure : null;
-    if (overload != null && target.failsWhenRefused()) {
-      finish(refused("at item " + items.firstNumber()));
-    } else if (items.size() > 0) {
+    if (items.size() > 0) {
       target.resends(failure.code());
       if (breaks++ > 0) {
         backOff(breaks - 2);

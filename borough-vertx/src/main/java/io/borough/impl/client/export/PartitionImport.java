@@ -54,7 +54,7 @@ public final class PartitionImport {
    */
   public Future<ExportInfo> start(byte[] replaced, Runnable permit) {
     this.permit = permit;
-    return Reading.use(in, context.owner(), partition.refusesSpentSources(), reading -> read(reading, replaced));
+    return Reading.use(in, context.owner(), reading -> read(reading, replaced));
   }
 
   private Future<ExportInfo> read(Reading reading, byte[] replaced) {

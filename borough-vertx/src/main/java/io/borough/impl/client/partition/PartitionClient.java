@@ -9,6 +9,7 @@ import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.EntryStream;
 import io.borough.KeyRange;
+import io.borough.Listing;
 import io.borough.OutboxMessage;
 import io.borough.Partition;
 import io.borough.Payload;
@@ -57,16 +58,29 @@ import io.vertx.core.streams.WriteStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Implements a partition: passes each call to the class that checks its arguments and sends it. Thread: any. */
 public final class PartitionClient implements Partition {
   private final PartitionCalls calls;
+  private final boolean inPages;
 
   public PartitionClient(PartitionCalls calls) {
+    this(calls, false);
+  }
+
+  private PartitionClient(PartitionCalls calls, boolean inPages) {
     this.calls = calls;
+    this.inPages = inPages;
+  }
+
+  /** Returns the partition for a caller whose listings are pages that say so, and end at their bound in bytes. */
+  public PartitionClient inPages() {
+    return new PartitionClient(calls, true);
   }
 
   @Override
@@ -143,7 +157,7 @@ public final class PartitionClient implements Partition {
 
   @Override
   public WriteBatch batch() {
-    return new BatchClient(calls);
+    return BatchClient.copying(calls);
   }
 
   @Override
@@ -193,7 +207,8 @@ public final class PartitionClient implements Partition {
     if (stream == null) {
       return isNull("contents of the blob");
     }
-    Future<Long> stored = badTtl != null ? calls.failed(badTtl) : ofUpload().blob(key, put);
+    Future<Long> stored = badTtl != null ? calls.failed(badTtl)
+        : new PartitionClient(calls.reading(stream)).ofUpload().blob(key, put);
     if (stored.failed()) {
       BlobClient.giveBack(stream, stored.cause());
     }
@@ -220,7 +235,7 @@ public final class PartitionClient implements Partition {
     try {
       return bad != null ? calls.failed(bad)
           : use.apply(new BlobClient(this, this::parts, CallerContext.of(calls.vertx()), calls.limits(), key,
-          calls.clock(), calls.environment(), calls.refusesSpentSources()));
+          calls.clock(), calls.environment()));
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }
@@ -273,7 +288,7 @@ public final class PartitionClient implements Partition {
 
   @Override
   public Future<List<TaskInfo>> tasks(String after, int limit) {
-    return new TaskClient(calls).list(after, limit);
+    return upToLimit(new TaskClient(calls)::list, TaskInfo::key, after, limit);
   }
 
   @Override
@@ -288,17 +303,29 @@ public final class PartitionClient implements Partition {
 
   @Override
   public Future<List<Timer>> timers(String after, int limit) {
-    return new TimerClient(calls).list(after, limit);
+    return upToLimit(new TimerClient(calls)::list, Timer::id, after, limit);
   }
 
   @Override
   public Future<List<OutboxMessage>> outbox(String after, int limit) {
-    return new OutboxClient(calls).messages(after, limit);
+    return upToLimit(new OutboxClient(calls)::messages, OutboxMessage::cursor, after, limit);
   }
 
   @Override
   public Future<List<DeadLetter>> deadLetters(long after, int limit) {
-    return new OutboxClient(calls).deadLetters(after, limit);
+    return upToLimit(new OutboxClient(calls)::deadLetters, DeadLetter::number, after, limit);
+  }
+
+  /** Joins the pages of a listing, each of which also ends at a bound in bytes. */
+  private <P, T> Future<List<T>> upToLimit(BiFunction<P, Integer, Future<List<T>>> pages, Function<T, P> placeOf,
+      P after, int limit) {
+    return pages.apply(after, limit).compose(page -> {
+      if (inPages || page.size() == limit || page.isEmpty() || !Listing.isCut(page)) {
+        return Future.succeededFuture(page);
+      }
+      return upToLimit(pages, placeOf, placeOf.apply(page.getLast()), limit - page.size())
+          .map(rest -> new Listing<>(Stream.concat(page.stream(), rest.stream()).toList(), Listing.isCut(rest)));
+    });
   }
 
   @Override
@@ -366,7 +393,7 @@ public final class PartitionClient implements Partition {
   public Future<ExportInfo> importFrom(ReadStream<Buffer> in) {
     try {
       return in == null ? calls.failed(ErrorCode.INVALID_ARGUMENT.failure("the stream is null"))
-          : new PartitionImport(calls, CallerContext.of(calls.vertx()), in).start();
+          : new PartitionImport(calls.reading(in), CallerContext.of(calls.vertx()), in).start();
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }

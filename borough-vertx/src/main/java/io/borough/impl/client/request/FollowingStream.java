@@ -54,7 +54,6 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private final Function<C, Future<ReadStream<T>>> subscribe;
   private final Function<T, C> cursorOf;
   private final Ticker ticker;
-  private final boolean refusesSpentSources;
 
   private C last; // the cursor of the last item
   private C askedAfter; // the cursor of the last request
@@ -72,14 +71,12 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private boolean begun; // has asked for a source
 
   public FollowingStream(Context context, Scheduler scheduler, BooleanSupplier nodeRuns, C after,
-      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf, Ticker ticker,
-      boolean refusesSpentSources) {
+      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf, Ticker ticker) {
     super(context);
     this.context = context;
     this.scheduler = scheduler;
     this.nodeRuns = nodeRuns;
     this.ticker = ticker;
-    this.refusesSpentSources = refusesSpentSources;
     this.last = after;
     this.subscribe = subscribe;
     this.cursorOf = cursorOf;
@@ -186,7 +183,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   }
 
   private void read(ReadStream<T> next) {
-    reading = Reading.of(next, "the stream", refusesSpentSources);
+    reading = Reading.of(next, "the stream");
     claim = SourceClaim.open(next);
     if (!claim.take()) {
       throw SourceClaim.refusal();

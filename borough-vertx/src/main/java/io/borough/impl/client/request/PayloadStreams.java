@@ -4,6 +4,7 @@ import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.flow.Sources;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -40,6 +42,7 @@ import java.util.stream.Stream;
  */
 public final class PayloadStreams {
   private static final int MAX_HEADER_BYTES = 64 * 1_024; // names and values together
+  private static final int PATIENCES_PER_DEADLINE = 10; // as for the uploads through the partitions of a request
 
   private final StreamTransport transport;
   private final BusId peerBusId;
@@ -108,7 +111,8 @@ public final class PayloadStreams {
     if (answersBus && payload.rawBody() instanceof Record record && BusTypes.codecOf(record.getClass()) != null) {
       headers.add(new PayloadHeader(BusTypes.RECORD, record.getClass().getName())); // its JSON does not name it
     }
-    return new PayloadParts(body.kind(), body.typeName(), body.bytes(), headers, List.of());
+    Buffer bytes = payload.rawBody() instanceof Buffer ? body.bytes().copy() : body.bytes(); // its own encoding
+    return new PayloadParts(body.kind(), body.typeName(), bytes, headers, List.of());
   }
 
   private BodyCodec.Encoded encoded(Object body) {
@@ -145,6 +149,10 @@ public final class PayloadStreams {
       IdleDeadline deadline = new IdleDeadline(call.ticker(), request.idleTimeoutMs(), call.deadlineNanos());
       received.forEach(stream -> stream.watch(deadline));
       call.moveDeadline(deadline::nanos);
+    } else if (!received.isEmpty()) {
+      long remainingMs = TimeUnit.NANOSECONDS.toMillis(call.deadlineNanos() - call.ticker().nanos());
+      Deadline patience = Deadline.after(call.ticker(), Math.max(0, remainingMs) / PATIENCES_PER_DEADLINE);
+      received.forEach(stream -> stream.setPatience(patience));
     }
     return payload;
   }

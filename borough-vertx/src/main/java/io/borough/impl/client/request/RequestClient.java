@@ -99,6 +99,13 @@ public final class RequestClient {
     RunPlace alone = isSequential ? place : RunPlace.UNORDERED;
     RunPlace repeat = policy == RetryPolicy.IDEMPOTENT && !OfferedStreams.hasUpload(sent) ? alone : inRun;
     Sending sending = new Sending(partition, sent, requestId, turn, options, callStack, repeat);
+    try {
+      sending.encode();
+    } catch (Throwable e) { // also whatever the body's own code throws
+      BoroughException refusal = Failures.of(e);
+      sending.end(refusal);
+      return failed(partition, refusal);
+    }
     if (origin == null) {
       return send(sending, policy, timeoutMs);
     }
@@ -110,7 +117,6 @@ public final class RequestClient {
 
   private Future<Payload> sendWhenCleared(Sending sending, RetryPolicy policy, long timeoutMs, CallOrigin origin) {
     Deadline deadline = Deadline.after(router.ticker(), timeoutMs);
-    sending.encodeNow();
     return origin.awaitClearance(timeoutMs)
         .onFailure(cause -> sending.end(Failures.of(cause)))
         .compose(cleared -> send(sending, policy, Math.max(1, deadline.remainingMs())));
@@ -172,7 +178,7 @@ public final class RequestClient {
     private final long idleMs;
     private final boolean moves; // the progress of an upload moves the deadline
     private IdleDeadline idle; // null without an idle timeout
-    private PayloadParts encoded; // null when each attempt encodes the payload
+    private PayloadParts encoded; // without the streams
     private PayloadStreams streams;
     private BusId receiver; // of the last attempt
 
@@ -204,10 +210,8 @@ public final class RequestClient {
     }
 
     /** Encodes the body and the headers, which the caller may change before the first attempt. */
-    void encodeNow() {
-      PayloadParts parts = new PayloadStreams(transport, null, maxBodyBytes).encode(payload);
-      encoded = payload.rawBody() instanceof Buffer body // the only body that is its own encoding
-          ? new PayloadParts(parts.kind(), parts.typeName(), body.copy(), parts.headers(), List.of()) : parts;
+    void encode() {
+      encoded = new PayloadStreams(transport, null, maxBodyBytes).encode(payload);
     }
 
     /** Begins the request's time, and returns its moving deadline; null when the deadline is fixed. */
@@ -222,7 +226,7 @@ public final class RequestClient {
       RunPlace place = place();
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
-      PayloadParts parts = encoded == null ? streams.encode(payload) : encoded;
+      PayloadParts parts = encoded;
       if (offered != null) {
         parts = streams.add(offered.offerTo(busId, idle), parts);
       }

@@ -33,6 +33,7 @@ public final class BatchClient implements WriteBatch {
   private final Command.Builder command;
   private final Principal principal;
   private Cause turn; // null outside a turn
+  private boolean copies; // otherwise no buffer changes before the write is encoded
   private long bytes;
   private int mutations;
   private int timers;
@@ -50,11 +51,22 @@ public final class BatchClient implements WriteBatch {
     this.command = new Command.Builder(partition.name());
   }
 
+  /** Returns the batch of an application, which may change its buffers after each call. */
+  public static BatchClient copying(PartitionCalls partition) {
+    BatchClient batch = new BatchClient(partition);
+    batch.copies = true;
+    return batch;
+  }
+
+  private Buffer kept(Buffer given) {
+    return copies ? given.copy() : given;
+  }
+
   @Override
   public WriteBatch put(Buffer key, Buffer value) {
     refuse(partition.limits().ofKey(key));
     refuse(bad == null ? partition.limits().ofValue(value) : null);
-    return add(bad != null ? null : new Mutation.Put(key, value),
+    return add(bad != null ? null : new Mutation.Put(kept(key), kept(value)),
         bad != null ? 0 : key.length() + value.length());
   }
 
@@ -63,7 +75,7 @@ public final class BatchClient implements WriteBatch {
     refuse(partition.limits().ofKey(key));
     refuse(bad == null ? partition.limits().ofValue(value) : null);
     refuse(SizeLimits.ofTtl(ttl));
-    return add(bad != null ? null : new Mutation.PutExpiring(key, value, SizeLimits.ttlMs(ttl)),
+    return add(bad != null ? null : new Mutation.PutExpiring(kept(key), kept(value), SizeLimits.ttlMs(ttl)),
         bad != null ? 0 : key.length() + value.length());
   }
 
@@ -75,7 +87,7 @@ public final class BatchClient implements WriteBatch {
   @Override
   public WriteBatch delete(Buffer key) {
     refuse(partition.limits().ofKey(key));
-    return add(bad != null ? null : new Mutation.Delete(key), bad != null ? 0 : key.length());
+    return add(bad != null ? null : new Mutation.Delete(kept(key)), bad != null ? 0 : key.length());
   }
 
   @Override
@@ -166,7 +178,7 @@ public final class BatchClient implements WriteBatch {
       refuse(ErrorCode.INVALID_ARGUMENT.failure("expectedRevision: " + revision + " is negative"));
     }
     if (bad == null) {
-      expect(new Condition(key, revision), conditions > 0);
+      expect(new Condition(kept(key), revision), conditions > 0);
     }
     return this;
   }

@@ -60,7 +60,10 @@ public final class StreamCopy {
       source.exceptionHandler(cause -> CallerContext.run(context, () -> copy.copied.tryFail(cause)));
       source.endHandler(Sources.atEnd(source,
           () -> CallerContext.run(context, () -> copy.copied.tryComplete(copy.bytes))));
-      source.handler(chunk -> CallerContext.run(context, () -> copy.step(() -> copy.write(chunk))));
+      source.handler(chunk -> {
+        Buffer kept = Sources.keep(source, chunk);
+        CallerContext.run(context, () -> copy.step(() -> copy.write(kept)));
+      });
     });
     return copy.copied.future().onSuccess(bytes -> claim.close()).onFailure(claim::release);
   }

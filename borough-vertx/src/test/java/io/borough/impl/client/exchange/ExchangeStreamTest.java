@@ -85,11 +85,6 @@ class ExchangeStreamTest {
           public StreamRoom room() {
             return room;
           }
-
-          @Override
-          public boolean failsWhenRefused() {
-            return false;
-          }
         }, Integer.class, Integer.class);
   }
 

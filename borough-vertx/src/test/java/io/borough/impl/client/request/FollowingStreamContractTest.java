@@ -16,6 +16,6 @@ class FollowingStreamContractTest extends FailingPullStreamContract<Integer> {
   protected ReadStream<Integer> stream(int count, BoroughException failure) {
     ReadStream<Integer> source = new ListStream<>(IntStream.range(0, count).boxed().toList(), failure);
     return new FollowingStream<Integer, Integer>(CallerContext.of(vertx), (delayMs, task) -> { }, () -> true, null,
-        after -> Future.succeededFuture(source), number -> number, Ticker.SYSTEM, true);
+        after -> Future.succeededFuture(source), number -> number, Ticker.SYSTEM);
   }
 }

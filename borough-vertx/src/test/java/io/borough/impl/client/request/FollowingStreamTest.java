@@ -141,7 +141,7 @@ class FollowingStreamTest {
     FollowingStream<Long, Long> stream = new FollowingStream<>(context, (delayMs, task) -> {
       pausesMs.add(delayMs);
       later.add(task);
-    }, () -> nodeRuns, 0L, subscribe, number -> number, Ticker.SYSTEM, true);
+    }, () -> nodeRuns, 0L, subscribe, number -> number, Ticker.SYSTEM);
     stream.exceptionHandler(ends::add).endHandler(end -> ends.add("end"));
     return stream;
   }

@@ -21,7 +21,6 @@ record RandomOptions(SimulatedCluster cluster) {
     // A replica rests for six times this between two purges, which the calm phase awaits after splits.
     choose("reclaimMs", (all, value) -> all.getRaft().setReclaimMs(value), 100, 100, 500);
     choose("idleTimeoutMs", (all, value) -> all.getStream().setIdleTimeoutMs(value), 4_000, 10_000);
-    choose("yieldingUploads", (all, value) -> all.getStream().setYieldingUploads(value == 1), 0, 1);
     choose("feed.windowBytes", (all, value) -> all.getFeed().setWindowBytes(value), -1, -1, -1, 8 << 10, 32 << 10);
     choose("feed.historyBytes", (all, value) -> all.getFeed().setHistoryBytes(value), 0, 0, 128 << 10, 16 << 20);
     choose("downAfterMs", (all, value) -> all.getPlacement().setDownAfterMs(value), 1_500, 10_000);

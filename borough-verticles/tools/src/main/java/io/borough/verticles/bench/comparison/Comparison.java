@@ -5,7 +5,6 @@ import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
-import io.borough.options.StreamOptions;
 import io.borough.options.Transport;
 import io.borough.verticles.bench.Bench;
 import io.borough.verticles.bench.BenchNode;
@@ -109,7 +108,6 @@ public final class Comparison implements AutoCloseable {
   /** Returns the options of a node that joins the servers which are ready. */
   private BoroughOptions options(SecurityOptions security, List<JsonObject> ready) {
     return new BoroughOptions().setTransport(settings.transport()).setSecurity(security)
-        .setStream(new StreamOptions().setYieldingUploads(settings.works().contains(ComparedWork.BUSYPUT)))
         .setBase(settings.transport() == Transport.BUS ? List.of() : addresses(ready, "port"));
   }
 
