@@ -4,9 +4,12 @@ import static io.borough.workflows.RunInMemory.NOTE;
 import static io.borough.workflows.RunInMemory.OTHER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.error.HandlerException;
 import io.borough.testing.UnitTest;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +36,114 @@ class UnreadSignalsTest {
   private static List<String> carriedOver(RunInMemory memory) {
     assertThat(memory.written.nextInput).as("the next round's input").isNotNull();
     return memory.run.inbox.waitingEntries().entrySet().stream().map(Object::toString).toList();
+  }
+
+  /** Begins each wait before it asks, and leaves the wait if the supplier refuses. */
+  private static String quote(Flow flow, String input) {
+    for (String supplier : List.of("first", "second", "third")) {
+      Step<Optional<String>> reply = flow.signal(NOTE, Duration.ofHours(1));
+      try {
+        work(flow, supplier);
+      } catch (HandlerException refusal) {
+        continue;
+      }
+      return reply.await().orElse("no reply");
+    }
+    return "nobody";
+  }
+
+  private static RunInMemory afterRefusals(int count) {
+    RunInMemory memory = new RunInMemory(UnreadSignalsTest::quote);
+    for (int i = 0; i < count; i++) {
+      memory.refuse(memory.underWay.stream().filter(step -> step.hasEffect()).findFirst().orElseThrow());
+    }
+    return memory;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aWaitThatWasLeftTakesNoReplyAndDoesNotHoldTheRun(int refusals) {
+    RunInMemory memory = afterRefusals(refusals);
+    finishWork(memory);
+
+    memory.signal("300 euros");
+
+    assertThat(memory.written.result).isEqualTo("300 euros");
+    assertThat(memory.run.row.unreadSignals).isEmpty();
+    assertThat(memory.underWay).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aWaitThatIsAwaitedAfterItsTimeoutHasTheOldestReplyThatCameInTime(int refusals) {
+    RunInMemory memory = afterRefusals(refusals);
+    memory.signal("300 euros");
+    memory.signal("later");
+    memory.pass(Duration.ofHours(2));
+    memory.load(UnreadSignalsTest::quote);
+
+    finishWork(memory);
+
+    assertThat(memory.written.result).isEqualTo("300 euros");
+    assertThat(memory.run.row.unreadSignals).containsOnlyKeys("note").containsValue(1L);
+  }
+
+  @Test
+  void aWaitThatHasTimedOutGetsTheReplyThatALeftWaitHadKeptInTime() {
+    RunInMemory memory = afterRefusals(1);
+    memory.signal("300 euros");
+    memory.pass(Duration.ofHours(2));
+
+    finishWork(memory);
+
+    assertThat(memory.written.result).isEqualTo("300 euros");
+  }
+
+  @Test
+  void aSignalAfterAWaitsTimeoutDoesNotReachItFromALeftWait() {
+    RunInMemory memory = new RunInMemory((flow, input) -> {
+      flow.signal(NOTE);
+      Step<Optional<String>> reply = flow.signal(NOTE, Duration.ofHours(1));
+      work(flow, "work");
+      return reply.await().orElse("no reply");
+    });
+    memory.pass(Duration.ofHours(2));
+    memory.retry();
+    memory.signal("late");
+
+    finishWork(memory);
+
+    assertThat(memory.written.result).isEqualTo("no reply");
+  }
+
+  @Test
+  void signalsReachWaitsInTheOrderInWhichTheyAreAwaitedOrRaced() {
+    RunInMemory memory = new RunInMemory((flow, input) -> {
+      Step<Optional<String>> last = flow.signal(NOTE, Duration.ofDays(1));
+      List<Step<String>> both = List.of(flow.signal(NOTE), flow.signal(NOTE));
+      Step<String> raced = flow.signal(NOTE);
+      flow.first("race", raced, flow.sleep("limit", Duration.ofDays(1)));
+      flow.awaitAll(both);
+      return raced.await() + both.get(0).await() + both.get(1).await() + last.await().orElse(" and no more");
+    });
+    List.of("a", "b", "c").forEach(memory::signal);
+
+    memory.succeed(memory.underWay.stream().filter(step -> step.until != null).findFirst().orElseThrow());
+
+    assertThat(memory.written.result).isEqualTo("abc and no more");
+  }
+
+  @Test
+  void aLeftWaitKeepsTheSignalThatItHasTakenInAnEarlierRelease() {
+    RunInMemory memory = afterRefusals(1);
+    memory.signal("taken");
+    memory.entries.replaceAll((_, row) -> Buffer.buffer(row.toString().replace(",\"holds\":true", "")));
+    memory.load(UnreadSignalsTest::quote);
+    finishWork(memory);
+
+    memory.signal("next");
+
+    assertThat(memory.written.result).isEqualTo("next");
   }
 
   @ParameterizedTest

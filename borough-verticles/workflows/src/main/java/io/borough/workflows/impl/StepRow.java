@@ -60,6 +60,7 @@ public final class StepRow {
   public Buffer result; // JSON, of a task or a call that has succeeded and is no undo
   public WorkflowFailure failure;
   public int signal; // the number of the signal that the step has taken, or 0
+  public boolean holds; // the signal came before the method asked for it, so a wait that it asks for first gets it
   public String taskId; // of a task that has been uncertain
   public boolean settled;
   public Class<?> service; // not stored; the interface of a step with an effect, once it is known
@@ -161,6 +162,12 @@ public final class StepRow {
     return until != null && signal == 0 && !ended.isBefore(until);
   }
 
+  /** Returns whether this step would have the signal that another wait holds, had that wait never begun. */
+  public boolean claimsSignalOf(StepRow holder) {
+    return kind == Kind.SIGNAL && hasNameOf(holder) && (state == State.OPEN
+        || state == State.SUCCEEDED && (signal != 0 ? holder.signal < signal : holder.ended.isBefore(until)));
+  }
+
   public boolean lacksUndo() {
     return state == State.SUCCEEDED && undoable && undo == null;
   }
@@ -209,7 +216,7 @@ public final class StepRow {
         .with("digest", digest).with("values", values).with("order", order).with("cause", cause).with("task", task)
         .with("content", content).with("detached", detached).with("rivals", rivals.isEmpty() ? null : rivals)
         .with("winner", winner).with("report", report).with("undoSkipped", undoSkipped)
-        .with("undoService", undoService);
+        .with("undoService", undoService).with("holds", holds);
     if (undo != null) {
       json.with("undoMethod", undo.method()).with("undoDigest", undo.digest())
           .with("undoArguments", Objects.toString(undo.arguments(), null));
@@ -240,6 +247,7 @@ public final class StepRow {
     row.undoable = fields.getBoolean("undoable", false);
     row.undoes = fields.getInteger("undoes", 0);
     row.signal = fields.getInteger("signal", 0);
+    row.holds = fields.getBoolean("holds", false);
     row.taskId = fields.getString("taskId");
     row.settled = fields.getBoolean("settled", false);
     row.end(State.valueOf(json.required("state")), json.time("ended"), json.result(), json.failure("failure"));

@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * One call of a workflow's method against the stored steps of a run. It changes nothing: it finds the steps that would
@@ -81,6 +82,9 @@ public final class Replay<I, R> {
    */
   public record NewStep(StepRow row, DescribedCall<?> call, int argumentBytes) {}
 
+  /** A wait that the method asks for, and one that holds the signal which the first one is to get. */
+  record Claim(StepRow waiting, StepRow holder) {}
+
   private final Run<I, R> run;
   private final List<StepRow> stored; // without the undos
   private final StepRow undoing; // the step whose undo is wanted, or null
@@ -94,6 +98,7 @@ public final class Replay<I, R> {
   private final Map<StepRow, DescribedCall<?>> describedCalls = new HashMap<>();
   private final Map<DescribedCall<?>, String> doubts = new LinkedHashMap<>();
   private final List<Begun> signalWaits = new ArrayList<>();
+  private final List<StepRow> holders = new ArrayList<>(); // the waits that hold a signal, until they are asked for
   private final StepMatching matcher;
   private final Thread thread = Thread.currentThread();
   private volatile boolean isParallel; // the only field that another thread writes
@@ -111,6 +116,7 @@ public final class Replay<I, R> {
   private R result;
   private I nextInput;
   private NewStep undo;
+  private Claim claim;
   private boolean undoNeedsResult; // of a step that has given up, and so has none
 
   private Replay(Run<I, R> run, StepRow undoing, Set<StepRow> describing) {
@@ -209,12 +215,22 @@ public final class Replay<I, R> {
 
   /**
    * Returns the waits for signals that the method has left without reading them: the losers of races, and all unread
-   * waits of a named run that continues. In an inferred run such a wait keeps the next round from beginning.
+   * waits of a named run whose method has returned. In an inferred run such a wait holds up the round's end.
    */
   List<StepRow> unreadWaits() {
-    boolean leavesAll = run.row.named && nextInput != null;
+    boolean leavesAll = run.row.named && returned;
     return signalWaits.stream().filter(wait -> !wait.isRead && (leavesAll || wait.isLeft)).map(wait -> wait.row)
         .toList();
+  }
+
+  /** Returns the waits for signals that the method has awaited or raced. */
+  Stream<StepRow> askedWaits() {
+    return signalWaits.stream().filter(wait -> wait.isAsked).map(wait -> wait.row);
+  }
+
+  /** Returns the claim at which the method was suspended, or null. */
+  Claim claim() {
+    return claim;
   }
 
   /** Returns the numbers of the waits that have a signal, and that the method has not got past. */
@@ -441,6 +457,7 @@ public final class Replay<I, R> {
   public void awaitAll(List<Begun> steps) {
     requireRunning();
     steps.forEach(step -> step.isRead = true);
+    askFor(steps, true);
     steps.forEach(step -> reach(step.row));
     steps.forEach(step -> step.awaited = true);
     steps.forEach(step -> step.isPassed = true);
@@ -463,6 +480,7 @@ public final class Replay<I, R> {
       throw halt(CHANGED_CODE, row.name, row + " has begun with other steps than the method gives it now");
     }
     steps.forEach(step -> step.isLeft = false);
+    askFor(steps, row.state == State.OPEN);
     reach(row);
     steps.forEach(step -> step.endRace(step.row.number == row.winner));
     return rivals.indexOf(row.winner);
@@ -583,6 +601,27 @@ public final class Replay<I, R> {
     return row.place >= stored.size();
   }
 
+  /**
+   * Notes that the method awaits or races some steps, and suspends it if one of them has a {@link Claim}. An outcome
+   * from which a stored step may have followed is final.
+   */
+  private void askFor(List<? extends Begun> steps, boolean isUndecided) {
+    for (Begun step : steps) {
+      step.isAsked = true;
+      holders.remove(step.row);
+    }
+    if (holders.isEmpty() || !isUndecided || matcher.firstUnmet() != null) {
+      return;
+    }
+    claim = steps.stream().map(step -> step.row).sorted(Comparator.comparingInt(row -> row.number))
+        .flatMap(wait -> holders.stream().filter(wait::claimsSignalOf).min(Comparator.comparingInt(row -> row.signal))
+            .map(holder -> new Claim(wait, holder)).stream())
+        .findFirst().orElse(null);
+    if (claim != null) {
+      throw suspend();
+    }
+  }
+
   /** Returns when a step has an outcome, and otherwise suspends the method. */
   private void reach(StepRow row) {
     requireRunning();
@@ -671,6 +710,7 @@ public final class Replay<I, R> {
   public abstract static class Begun {
     final StepRow row;
     boolean awaited;
+    boolean isAsked; // the method has awaited or raced it
     boolean hasLost; // in first(), so its refusal does not fail the run
     boolean isRead; // the method has asked for its outcome, or has got it as a winner
     boolean isPassed; // of a wait: as isRead, but an await that has suspended the method does not count
@@ -698,11 +738,15 @@ public final class Replay<I, R> {
       if (row.kind == Kind.SIGNAL) {
         signalWaits.add(this);
       }
+      if (row.holds && row.signal != 0) {
+        holders.add(row);
+      }
     }
 
     public T await() {
-      requireOwnThread();
+      requireRunning();
       isRead = true;
+      askFor(List.of(this), true);
       pass(row);
       isPassed = true;
       return outcome.apply(row);

@@ -618,12 +618,52 @@ public final class Run<I, R> implements ReplayedRun {
       if (step.signal != 0) {
         abandon(step);
         end(step, State.SUCCEEDED, now, null, null);
-        inbox.takenBy(step);
-        row.unreadWaits.add(step.number);
+        hold(step);
         passed = true;
       }
     }
     return passed;
+  }
+
+  /** A wait holds its signal before the method asks for it, so that the signal counts for a timeout and in a race. */
+  private void hold(StepRow wait) {
+    inbox.takenBy(wait);
+    wait.holds = row.named;
+    row.unreadWaits.add(wait.number);
+  }
+
+  /** Gives a wait the signal that another one holds. That holder gets the wait's later signal, or waits again. */
+  private void grant(StepRow wait, StepRow holder, Instant now) {
+    int claimed = holder.signal;
+    int later = wait.signal;
+    Instant laterCame = wait.ended;
+    inbox.takeBack(holder);
+    inbox.takeBack(wait);
+    abandon(wait);
+    open.remove(wait);
+    endWith(wait, claimed, holder.ended);
+    holder.holds = false;
+    changes.rows.add(holder);
+    if (later != 0 && !hasCome(holder.until, laterCame)) {
+      endWith(holder, later, laterCame);
+    } else if (hasCome(holder.until, now)) {
+      holder.end(State.SUCCEEDED, holder.until, null, null);
+    } else {
+      holder.end(State.OPEN, null, null, null);
+      open.add(holder);
+      open.sort(Comparator.comparingInt(step -> step.number));
+      if (!changes.abandoned.remove(holder)) { // its timer is gone
+        changes.begun.add(new NewStep(holder, null, 0));
+      }
+    }
+  }
+
+  /** Decides no race, because another rival may have a claim too. */
+  private void endWith(StepRow wait, int signal, Instant came) {
+    wait.signal = signal;
+    wait.end(State.SUCCEEDED, came.isAfter(wait.began) ? came : wait.began, null, null);
+    hold(wait);
+    changes.rows.add(wait);
   }
 
   private WorkflowFailure waitForOperator(boolean detached) {
@@ -655,7 +695,11 @@ public final class Run<I, R> implements ReplayedRun {
     }
     row.unreadWaits.clear();
     row.unreadWaits.addAll(replay.waitsWithUnreadSignal());
-    if (replay.failure() != null) {
+    replay.askedWaits().filter(changes.rows::contains).forEach(wait -> wait.holds = false);
+    if (replay.claim() != null) {
+      grant(replay.claim().waiting(), replay.claim().holder(), at.now());
+      return true;
+    } else if (replay.failure() != null) {
       stop(replay.failure(), at.now());
       beginDetachedUndos(at);
       return false;
@@ -674,14 +718,15 @@ public final class Run<I, R> implements ReplayedRun {
 
   /**
    * Puts the signals that the method has not read back into the inbox. It may still await a wait that has one, so that
-   * happens only when another wait or the next round needs the signal.
+   * happens only when another wait or the next round needs the signal. The waits that it has left open end with it.
    */
   private void returnUnreadSignals(Replay<I, R> replay, Instant now) {
     List<StepRow> unread = replay.unreadWaits();
     boolean continues = replay.nextInput() != null;
     for (StepRow wait : unread) {
       boolean isNeeded = row.named
-          ? continues || open.stream().anyMatch(other -> other.kind == Kind.SIGNAL && other.hasNameOf(wait))
+          ? continues || (replay.hasReturned() ? wait.state == State.OPEN
+              : open.stream().anyMatch(other -> other.kind == Kind.SIGNAL && other.hasNameOf(wait)))
           : continues && mayPassToNextRound(wait, unread);
       if (isNeeded && (wait.signal != 0 || wait.state == State.OPEN)) {
         inbox.takeBack(wait);

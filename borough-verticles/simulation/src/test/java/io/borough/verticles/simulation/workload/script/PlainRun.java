@@ -41,9 +41,19 @@ final class PlainRun implements Steps {
     return switch (action.kind()) {
       case TASK, CALL -> book(action, booking);
       case SLEEP, LAPSE -> () -> 0;
-      case SIGNAL, TIMED_SIGNAL -> {
-        int value = ScriptActor.valueOfSignal(action.variant(), ++signals[action.variant()]);
-        yield () -> value;
+      case SIGNAL, TIMED_SIGNAL -> waitFor(action.variant());
+    };
+  }
+
+  /** A wait takes its signal when it is first awaited. */
+  private IntSupplier waitFor(int variant) {
+    return new IntSupplier() {
+      private int ordinal;
+
+      @Override
+      public int getAsInt() {
+        ordinal = ordinal == 0 ? ++signals[variant] : ordinal;
+        return ScriptActor.valueOfSignal(variant, ordinal);
       }
     };
   }
