@@ -380,12 +380,6 @@ public interface Turn extends ReadTurn {
   Turn deriveNextId(String text);
 
   /**
-   * {@return the feature level at which the cluster was founded, or 0 if that was below 13} No upgrade or restore
-   * changes it, so a library can choose by it a rule that must be the same when work is repeated after a restore.
-   */
-  int foundingLevel();
-
-  /**
    * Cancels a timer when the turn succeeds; absent is no error.
    *
    * @param id 1 to 64 bytes of UTF-8

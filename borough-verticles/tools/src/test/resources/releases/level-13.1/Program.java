@@ -201,7 +201,8 @@ public final class Program {
     borough.view("by-status", 2, "desk/*", ViewFunction.ofValue("status", String.class,
         (partition, status) -> List.of(ViewRow.of(status, partition))));
     borough.turns("counter/*", Program::count);
-    borough.turns("number/*", turn -> count(turn).map(Payload.of((long) turn.foundingLevel())));
+    borough.turns("number/*", turn -> count(turn).compose(counted -> borough.ring())
+        .map(ring -> Payload.of(Long.parseLong(ring.clusterId().substring(15, 18), 16)))); // the founding level
     await(borough.start(() -> Future.all(borough.deploy(Echo::new, new DeploymentOptions()),
         borough.deployService("desk/*", Desk.class, DeskActor::new, new ActorOptions().setMaxOutbox(100)),
         borough.deployService("shop/*", Shop.class, ShopActor::new, new ActorOptions()),

@@ -208,7 +208,8 @@ public final class Program {
     borough.view("by-status", 2, "desk/*", ViewFunction.ofValue("status", String.class,
         (partition, status) -> List.of(ViewRow.of(status, partition))));
     borough.turns("counter/*", Program::count);
-    borough.turns("number/*", turn -> count(turn).map(Payload.of((long) turn.foundingLevel())));
+    borough.turns("number/*", turn -> count(turn).compose(counted -> borough.ring())
+        .map(ring -> Payload.of(Long.parseLong(ring.clusterId().substring(15, 18), 16)))); // the founding level
     await(borough.start(() -> Future.all(borough.deploy(Echo::new, new DeploymentOptions()),
         borough.deployService("desk/*", Desk.class, DeskActor::new, new ActorOptions().setMaxOutbox(100)),
         borough.deployService("shop/*", Shop.class, ShopActor::new, new ActorOptions()),
@@ -1906,7 +1907,7 @@ public final class Program {
   /** Has keys by name. The steps that begin when the data is read show that a stored run keeps them. */
   public static final class FeastActor extends WorkflowActor<String, String> implements Gala {
     static final WorkflowDeclaration<String, String> FEAST =
-        WorkflowDeclaration.named(String.class, String.class, FeastActor::run).keysByName()
+        WorkflowDeclaration.named(String.class, String.class, FeastActor::run)
             .signals(GalaActor.CARDS, GalaActor.GO).keepFor(CENTURY);
 
     public FeastActor() {

@@ -17,13 +17,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 
 /**
- * The stored row of a workflow's run that an earlier release has begun under {@code WorkflowDeclaration.of}, and that
- * has no step yet. This build continues such a run, but begins none. The run has the version 1.
+ * The stored row of a workflow's run that an earlier release has begun under {@code WorkflowDeclaration.of} or with
+ * the keys of level 13, and that has no step yet. This build continues such a run. The run has the version 1.
  */
 public enum InferredRow {
   OF_LEVEL_12("", "deadline"),
   IDS_BY_POSITION(",\"level\":13,\"idsByPosition\":true", "deadline"),
-  IDS_BY_ARGUMENTS(",\"level\":13", "run:deadline");
+  IDS_BY_ARGUMENTS(",\"level\":13", "run:deadline"),
+  NAMED_WITH_FORMER_KEYS(",\"level\":1000,\"idsByPosition\":true", "deadline");
 
   private final String rules;
   private final String deadlineTimer;

@@ -88,7 +88,7 @@ class WorkflowRecipeTest {
     static final Signal<Integer> GUESTS = Signal.of("guests", Integer.class);
 
     public PartyActor() {
-      super(WorkflowDeclaration.named(Plan.class, String.class, PartyActor::run).keysByName().signals(GUESTS));
+      super(WorkflowDeclaration.named(Plan.class, String.class, PartyActor::run).signals(GUESTS));
     }
 
     static String run(Flow flow, Plan plan) {
@@ -119,12 +119,13 @@ class WorkflowRecipeTest {
   // snippet: workflow-replies
   static String quote(Flow flow, List<String> suppliers) {
     for (String supplier : suppliers) {
+      Step<Optional<String>> wait = flow.signal(REPLY, Duration.ofDays(1));
       try {
         flow.callBlockingTask("ask-" + supplier, Agency.class, agency -> agency.book(supplier)).await();
       } catch (HandlerException refusal) {
-        continue; // no wait has begun, so none is left behind
+        continue;
       }
-      Optional<String> reply = flow.signal(REPLY, Duration.ofDays(1)).await();
+      Optional<String> reply = wait.await();
       if (reply.isPresent()) {
         return reply.get();
       }

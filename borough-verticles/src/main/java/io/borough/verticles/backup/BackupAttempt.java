@@ -84,6 +84,6 @@ final class BackupAttempt {
         && shards.stream().mapToInt(shard -> shard.files().size()).sum() == files.size()
         || broken("backup " + uploads.id() + " does not fit its files or " + ring);
     return new Manifest(ring.clusterName(), ring.clusterId(), uploads.id().number(), timeMs, ring.featureLevel(),
-        ring.epoch(), ring.redundancy(), added, shards);
+        ring.epoch(), ring.redundancy(), added, shards, ring.formerKeys().areKept());
   }
 }

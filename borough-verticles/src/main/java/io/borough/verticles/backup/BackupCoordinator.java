@@ -80,8 +80,8 @@ final class BackupCoordinator {
   }
 
   /** Notes in the ring that a backup is wanted. An attempt that has begun already does not count for it. */
-  Future<BackupState> want() {
-    return leadership.changeRing(new WantBackup()).map(this::state).onSuccess(wanted -> leadership.poll());
+  Future<BackupState> want(boolean isRequested) {
+    return leadership.changeRing(new WantBackup(isRequested)).map(this::state).onSuccess(wanted -> leadership.poll());
   }
 
   /** Begins the next step, unless one is running or has just failed. */
@@ -89,7 +89,7 @@ final class BackupCoordinator {
     BackupStep step =
         BackupStep.of(ring, present, setup.options().getEveryMs(), host.logEveryMs(), setup.clock().wallMs());
     if (step == BackupStep.WANT) {
-      chore.run(this::want);
+      chore.run(() -> want(false));
     } else if (step == BackupStep.ATTEMPT) {
       chore.run(() -> attempt(ring));
     }

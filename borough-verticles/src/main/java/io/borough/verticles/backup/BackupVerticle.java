@@ -137,7 +137,8 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
   }
 
   private void want(Inbound<BackupRequest> inbound) {
-    coordinate(inbound, coordinator -> target == null ? Future.failedFuture(setup.noTarget()) : coordinator.want());
+    coordinate(inbound, coordinator ->
+        target == null ? Future.failedFuture(setup.noTarget()) : coordinator.want(true));
   }
 
   private void wantLogBackup(Inbound<MomentRequest> inbound) {

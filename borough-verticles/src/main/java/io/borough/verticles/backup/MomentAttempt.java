@@ -166,6 +166,6 @@ final class MomentAttempt {
     assert cut.shards().stream().allMatch(shard -> timeMs < cut.atCut(shard.shard()).timeMs())
         || broken("a log backup claims the writes after its cut");
     return new Moment(ring.clusterId(), uploads.id().number(), previous, timeMs, ring.featureLevel(), ring.epoch(),
-        cut.shards().stream().map(cuts).toList(), splits);
+        cut.shards().stream().map(cuts).toList(), splits, ring.formerKeys().areKept());
   }
 }

@@ -3,6 +3,7 @@ package io.borough.verticles.node;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.node.ResourceStack;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.transport.frame.Carrier;
@@ -62,6 +63,11 @@ public interface Machine {
   /** Returns whether the other nodes have ports that this node can connect to. */
   default boolean hasPorts() {
     return false;
+  }
+
+  /** Returns the highest feature level that the node announces. */
+  default int featureLevel() {
+    return FeatureLevel.NEWEST;
   }
 
   /** Returns what creates the node's logs, whose peers are found by the membership and the routes. */

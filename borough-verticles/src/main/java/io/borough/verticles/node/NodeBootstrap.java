@@ -15,7 +15,6 @@ import io.borough.impl.node.ResourceStack;
 import io.borough.impl.node.VertxCheck;
 import io.borough.impl.node.VertxCloseHook;
 import io.borough.impl.node.VertxFacts;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
@@ -453,7 +452,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         ownsVertx ? advertised(options.getAdvertisedBusPort(), bound.busPort()) : bound.busPort(),
         advertised(options.getAdvertisedRaftPort(), bound.raftPort()),
         bound.httpPort() == NO_GATEWAY ? NO_GATEWAY : advertised(options.getAdvertisedHttpPort(), bound.httpPort()),
-        options.getZone(), options.getWeight(), NodeState.UP, FeatureLevel.NEWEST, record.life());
+        options.getZone(), options.getWeight(), NodeState.UP, machine.featureLevel(), record.life());
   }
 
   /** Returns the port that others connect to: the one of the option, or with 0 the one that is bound. */

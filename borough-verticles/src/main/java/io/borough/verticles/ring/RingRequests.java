@@ -28,6 +28,7 @@ import io.borough.impl.message.backup.BackupMessages.EndMoment;
 import io.borough.impl.message.backup.BackupMessages.ResumeRequest;
 import io.borough.impl.message.backup.BackupMessages.WantBackup;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FormerKeys;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
@@ -90,12 +91,12 @@ final class RingRequests {
         .on(ReplicaLost.class, this::replicaLost)
         .on(SplitRequest.class, this::split)
         .on(EndSplit.class, this::endSplit)
-        .on(WantBackup.class, want -> changeBackups(want, RingBackups::want))
+        .on(WantBackup.class, want -> note(want, ring -> FormerKeys.wantBackup(ring, want.message().isRequested())))
         .on(BeginBackup.class, begin -> note(begin, ring -> RingMoments.beginBackup(ring, begin.message().number())))
         .on(BeginMoment.class, begin -> note(begin, RingMoments::begin))
         .on(EndMoment.class, end -> note(end, ring ->
             RingMoments.end(ring, end.message().outcome(), end.message().first(), end.message().positions())))
-        .on(EndBackup.class, end -> changeBackups(end, now -> now.end(end.message().outcome())))
+        .on(EndBackup.class, end -> note(end, ring -> FormerKeys.endBackup(ring, end.message().outcome())))
         .on(EndCleanup.class, end -> changeBackups(end, now -> now.endCleanup(end.message().failure())))
         .on(ResumeRequest.class, resume -> changeBackups(resume, RingBackups::resume))
         .on(NoteTaskSettings.class, first -> note(first, Ring::withTaskSettings))

@@ -8,6 +8,7 @@ import io.borough.impl.message.RingMessages.JoinRequest;
 import io.borough.impl.message.RingMessages.MoveCompleted;
 import io.borough.impl.message.RingMessages.ReplicaLost;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.FormerKeys;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -81,8 +82,10 @@ final class RingTransitions {
    *
    * @param announced what live nodes say that they read. It counts before their rows, which may be those of a former
    *     version, and at the lowest level do not say it
+   * @param hasTarget whether backups have a target. The rise to level 15 then wants one in the same change, because a
+   *     restore of an earlier backup may give runs other keys than they get from now on
    */
-  static Ring raised(Ring ring, Map<NodeId, Integer> announced) {
+  static Ring raised(Ring ring, Map<NodeId, Integer> announced, boolean hasTarget) {
     int next = ring.featureLevel() + 1;
     List<RingNode> rows = new ArrayList<>();
     for (RingNode node : ring.nodes()) {
@@ -92,7 +95,12 @@ final class RingTransitions {
       }
       rows.add(row);
     }
-    return ring.withFeatureLevel(next, rows);
+    Ring risen = ring.withFeatureLevel(next, rows);
+    if (next != FeatureLevel.LEVEL_15) {
+      return risen;
+    }
+    return risen.withBackups(hasTarget ? ring.backups().want() : ring.backups()).withEpoch(risen.epoch())
+        .withFormerKeys(FormerKeys.atRise(ring));
   }
 
   /** Marks nodes that are UP or JOINING as DOWN. */

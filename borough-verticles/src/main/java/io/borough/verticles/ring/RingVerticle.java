@@ -274,9 +274,10 @@ public final class RingVerticle extends VerticleBase {
       return;
     }
     Map<NodeId, Integer> levels = node.featureLevels();
-    if (RingTransitions.raised(ring, levels) != ring) {
+    boolean hasTarget = !node.options().getBackup().getTo().isEmpty();
+    if (RingTransitions.raised(ring, levels, hasTarget) != ring) {
       LOG.info("Every node reads feature level {}, which the cluster has from now on", ring.featureLevel() + 1);
-      changeRing("raising the feature level", known -> RingTransitions.raised(known, levels));
+      changeRing("raising the feature level", known -> RingTransitions.raised(known, levels, hasTarget));
       return;
     }
     if (RingTransitions.left(ring, live) != ring) {

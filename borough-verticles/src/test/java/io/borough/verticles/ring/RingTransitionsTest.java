@@ -89,25 +89,25 @@ class RingTransitionsTest {
   @Test
   void theFeatureLevelRisesByOneStepWhenEveryNodeReadsTheNext() {
     Map<NodeId, Integer> both = Map.of(nodeId("n1"), 3, nodeId("n2"), 2);
-    assertThat(RingTransitions.raised(two, Map.of(nodeId("n1"), 3))).as("n2 does not say").isSameAs(two);
-    assertThat(RingTransitions.raised(two, Map.of(nodeId("n1"), 3, nodeId("n2"), 0))).isSameAs(two);
-    Ring raised = RingTransitions.raised(two, both);
+    assertThat(RingTransitions.raised(two, Map.of(nodeId("n1"), 3), false)).as("n2 does not say").isSameAs(two);
+    assertThat(RingTransitions.raised(two, Map.of(nodeId("n1"), 3, nodeId("n2"), 0), false)).isSameAs(two);
+    Ring raised = RingTransitions.raised(two, both, false);
     assertThat(raised.featureLevel()).isEqualTo(1);
     assertThat(raised.epoch()).isEqualTo(two.epoch() + 1);
     assertThat(raised.nodes()).extracting(RingNode::featureLevel).containsExactly(3, 2);
     Ring down = RingTransitions.down(raised, nodeIds("n2"));
-    Ring again = RingTransitions.raised(down, Map.of(nodeId("n1"), 3));
+    Ring again = RingTransitions.raised(down, Map.of(nodeId("n1"), 3), false);
     assertThat(again.featureLevel()).as("by the row of a node that is down").isEqualTo(2);
-    assertThat(RingTransitions.raised(again, both)).as("n2 reads no more").isSameAs(again);
-    assertThat(RingTransitions.raised(raised, Map.of(nodeId("n1"), 3, nodeId("n2"), 1)))
+    assertThat(RingTransitions.raised(again, both, false)).as("n2 reads no more").isSameAs(again);
+    assertThat(RingTransitions.raised(raised, Map.of(nodeId("n1"), 3, nodeId("n2"), 1), false))
         .as("n2 has gone back to a version of level 1").isSameAs(raised);
     Ring left = again.withNode(again.node(nodeId("n2")).withState(NodeState.LEFT));
-    assertThat(RingTransitions.raised(left, both).featureLevel()).isEqualTo(3);
+    assertThat(RingTransitions.raised(left, both, false).featureLevel()).isEqualTo(3);
   }
 
   @Test
   void aNodeThatCannotReadTheFeatureLevelMayNotJoin() {
-    Ring ring = RingTransitions.raised(one, Map.of(nodeId("n1"), 1));
+    Ring ring = RingTransitions.raised(one, Map.of(nodeId("n1"), 1), false);
     assertFails(() -> RingTransitions.joined(ring, new JoinRequest(B, "")), ErrorCode.FORMAT_TOO_NEW);
     assertFails(() -> RingTransitions.joined(ring, new JoinRequest(B, "c1")), ErrorCode.FORMAT_TOO_NEW);
     RingNode later = B.withFeatureLevel(2);

@@ -36,8 +36,8 @@ import java.util.function.Function;
 public sealed interface Flow permits ReplayFlow {
   /**
    * Begins a {@link io.borough.Turn#callTask task}, which takes effect <b>at least once</b>. Its {@link
-   * io.borough.Task#id id} follows from the run's id and the step's name, and from its method unless the declaration
-   * has {@link WorkflowDeclaration#keysByName keys by name}. So it is the same in all attempts and after a restore.
+   * io.borough.Task#id id} follows from the run's id and the step's name. So it is the same in all attempts and after
+   * a restore.
    *
    * <p>A task that is cancelled, or ends with {@code TOO_MANY_FAILURES} or
    * {@code UNUSABLE_RESULT}, may have had its effect, and blocks the run until it is {@link Workflows#retry retried} or
@@ -146,7 +146,9 @@ public sealed interface Flow permits ReplayFlow {
   Step<Void> sleep(String name, Duration duration);
 
   /**
-   * Begins a wait for the oldest signal of a kind that no step has taken. The step has the signal's name.
+   * Begins a wait for a signal. When it is awaited or raced, it takes the oldest signal of its kind that no step has
+   * taken. A wait that the method leaves takes none, and does not hold up the run's end. The step has the signal's
+   * name.
    *
    * @param signal one that the workflow {@link WorkflowDeclaration#signals declares}
    * @param <T> the signal's value

@@ -55,7 +55,7 @@ import java.util.function.Supplier;
  * final class CheckoutActor extends WorkflowActor<Purchase, Receipt> implements Checkout {
  *   static final Signal<Approval> APPROVAL = Signal.of("approval", Approval.class);
  *   static final WorkflowDeclaration<Purchase, Receipt> CHECKOUT =
- *       WorkflowDeclaration.named(Purchase.class, Receipt.class, CheckoutActor::run).keysByName().signals(APPROVAL);
+ *       WorkflowDeclaration.named(Purchase.class, Receipt.class, CheckoutActor::run).signals(APPROVAL);
  *
  *   CheckoutActor() {
  *     super(CHECKOUT);
@@ -187,8 +187,8 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     input.set(given);
     RunRow row = Run.rowOfNew(declaration.code(), idOfNewRun(), now());
     row.parent = parent;
-    boolean keepsKeys = declaration.hasKeysOfLevel13(turn().foundingLevel())
-        || ChildMessages.startsChildOfLevel13(turn());
+    boolean keepsKeys =
+        parent != null ? ChildMessages.startsChildOfLevel13(turn()) : DescribedCall.givesFormerKeys(turn());
     row.home = keepsKeys ? null : turn().partition();
     return begin(row, new TreeMap<>(), false);
   }

@@ -1,7 +1,6 @@
 package io.borough.workflows;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.borough.workflows.impl.RunRow;
 import io.borough.workflows.impl.engine.Run;
 import io.borough.workflows.impl.engine.WorkflowCode;
 import io.borough.workflows.impl.engine.WorkflowCode.Stored;
@@ -30,14 +29,11 @@ public final class WorkflowDeclaration<I, R> {
   final List<Integer> versions; // ascending
   private final Duration deadline; // null for none
   final Duration keepFor;
-  private final Rules rules;
+  private final boolean byPosition;
   private final WorkflowCode<I, R> code;
 
-  /** The settings that concern the identity of steps. */
-  private record Rules(boolean matchesByPosition, boolean keysByName) {}
-
   private WorkflowDeclaration(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method,
-      List<Signal<?>> signals, List<Integer> versions, Duration deadline, Duration keepFor, Rules rules) {
+      List<Signal<?>> signals, List<Integer> versions, Duration deadline, Duration keepFor, boolean byPosition) {
     this.input = input;
     this.result = result;
     this.method = method;
@@ -45,11 +41,11 @@ public final class WorkflowDeclaration<I, R> {
     this.versions = versions;
     this.deadline = deadline;
     this.keepFor = keepFor;
-    this.rules = rules;
+    this.byPosition = byPosition;
     this.code = new WorkflowCode<>(input, result, (replay, given) -> method.apply(new ReplayFlow(replay), given),
         method.getClass().getClassLoader(),
         signals.stream().collect(Collectors.toUnmodifiableMap(signal -> signal, signal -> signal.codec)), versions,
-        deadline, rules.matchesByPosition);
+        deadline, byPosition);
   }
 
   /**
@@ -89,7 +85,7 @@ public final class WorkflowDeclaration<I, R> {
   private static <I, R> WorkflowDeclaration<I, R> declare(Stored<I> input, Stored<R> result,
       BiFunction<Flow, I, R> method) {
     return new WorkflowDeclaration<>(input, result, Objects.requireNonNull(method, "method"), List.of(), List.of(1),
-        null, DEFAULT_KEEP_FOR, new Rules(false, false));
+        null, DEFAULT_KEEP_FOR, false);
   }
 
   /**
@@ -101,7 +97,7 @@ public final class WorkflowDeclaration<I, R> {
   public WorkflowDeclaration<I, R> signals(Signal<?>... all) {
     List<Signal<?>> listed = List.of(all);
     require(listed.stream().map(Signal::name).distinct().count() == all.length, "two signals have the same name");
-    return new WorkflowDeclaration<>(input, result, method, listed, versions, deadline, keepFor, rules);
+    return new WorkflowDeclaration<>(input, result, method, listed, versions, deadline, keepFor, byPosition);
   }
 
   /**
@@ -114,7 +110,7 @@ public final class WorkflowDeclaration<I, R> {
   public WorkflowDeclaration<I, R> versions(int... all) {
     List<Integer> sorted = IntStream.of(all).distinct().sorted().boxed().toList();
     require(!sorted.isEmpty() && sorted.get(0) >= 1, "versions are one or more numbers from 1 on, and not " + sorted);
-    return new WorkflowDeclaration<>(input, result, method, signals, sorted, deadline, keepFor, rules);
+    return new WorkflowDeclaration<>(input, result, method, signals, sorted, deadline, keepFor, byPosition);
   }
 
   /**
@@ -126,7 +122,7 @@ public final class WorkflowDeclaration<I, R> {
    */
   public WorkflowDeclaration<I, R> deadline(Duration afterStart) {
     require(afterStart.compareTo(Duration.ZERO) > 0, "the deadline is " + afterStart + ", and not more than zero");
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, afterStart, keepFor, rules);
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, afterStart, keepFor, byPosition);
   }
 
   /**
@@ -138,7 +134,7 @@ public final class WorkflowDeclaration<I, R> {
    */
   public WorkflowDeclaration<I, R> keepFor(Duration afterEnd) {
     require(!afterEnd.isNegative(), "keepFor is " + afterEnd + ", and not zero or more");
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, afterEnd, rules);
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, afterEnd, byPosition);
   }
 
   /**
@@ -151,38 +147,12 @@ public final class WorkflowDeclaration<I, R> {
    * @return the new declaration
    */
   public WorkflowDeclaration<I, R> matchStepsByPosition() {
-    return with(new Rules(true, rules.keysByName));
-  }
-
-  /**
-   * Has the keys of a new run's steps follow from the run and their names alone, so that a step that begins again
-   * after a restore keeps its key also with another method, partition or arguments. Prefer this for a new workflow,
-   * and call it on the declarations of its children too.
-   *
-   * <p>It has no effect in a cluster that was founded below feature level 14. Leave it out in a cluster that starts the
-   * runs of such a cluster again, as one does that reads the same topic, so that a provider recognizes their steps.
-   *
-   * <p>Take a backup after you add or remove this call. A run that starts again after the restore of an earlier backup
-   * gets other keys than it had, so its steps may take effect twice.
-   *
-   * @return the new declaration
-   */
-  public WorkflowDeclaration<I, R> keysByName() {
-    return with(new Rules(rules.matchesByPosition, true));
-  }
-
-  private WorkflowDeclaration<I, R> with(Rules other) {
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, other);
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, true);
   }
 
   /** Returns what the engine needs of this declaration. */
   WorkflowCode<I, R> code() {
     return code;
-  }
-
-  /** This must not follow the present level, at which a restore may start a run of a lower level again. */
-  boolean hasKeysOfLevel13(int foundingLevel) {
-    return !rules.keysByName || foundingLevel < RunRow.LEVEL_14;
   }
 
   private static void require(boolean valid, String message) {

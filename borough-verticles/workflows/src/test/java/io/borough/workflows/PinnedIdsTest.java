@@ -72,7 +72,7 @@ class PinnedIdsTest {
   }
 
   static final class PayrollActor extends WorkflowActor<Job, String> implements Payroll {
-    private final InferredRow stored; // null for named runs
+    private final InferredRow stored; // null for new runs
 
     PayrollActor(WorkflowDeclaration<Job, String> declaration, InferredRow stored) {
       super(declaration.signals(PAYEE));
@@ -136,7 +136,7 @@ class PinnedIdsTest {
     return Future.all(node.deployService("starter/*", Starter.class, StarterActor::new, new ActorOptions()),
         deploy(node, "of/*", named, InferredRow.IDS_BY_ARGUMENTS),
         deploy(node, "position/*", named, InferredRow.IDS_BY_POSITION),
-        deploy(node, "named/*", named, null), deploy(node, "alone/*", named.keysByName(), null));
+        deploy(node, "named/*", named, InferredRow.NAMED_WITH_FORMER_KEYS), deploy(node, "alone/*", named, null));
   }
 
   private static Future<String> deploy(Borough node, String pattern, WorkflowDeclaration<Job, String> declaration,

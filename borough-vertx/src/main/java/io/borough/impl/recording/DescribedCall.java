@@ -305,6 +305,11 @@ public final class DescribedCall<R> {
     return tasksOf(turn).storedNameOf(tasks);
   }
 
+  /** See {@link TypedTasks#givesFormerKeys}. */
+  public static boolean givesFormerKeys(Turn turn) {
+    return tasksOf(turn).givesFormerKeys();
+  }
+
   private static TypedTasks tasksOf(Turn turn) {
     if (turn instanceof TypedTasks tasks && turn instanceof TurnWrites) {
       return tasks;

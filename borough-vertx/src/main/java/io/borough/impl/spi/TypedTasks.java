@@ -36,6 +36,9 @@ public interface TypedTasks {
   /** Returns the stored name of an interface of tasks, or null when this node has not registered it. */
   String storedNameOf(Class<?> tasks);
 
+  /** Returns whether a new run of a workflow gets the {@link io.borough.impl.topology.FormerKeys former keys}. */
+  boolean givesFormerKeys();
+
   /** Throws what {@link #startTyped} would throw for this call. */
   void checkTyped(Class<?> tasks, Payload call);
 

@@ -67,6 +67,9 @@ public interface FeatureLevel {
   /** What the table of feature levels in {@code docs/reference/formats.md} lists for level 14. */
   int LEVEL_14 = 14;
 
+  /** Keys by name for every new run of a workflow, and the {@link FormerKeys} of a restored cluster. */
+  int LEVEL_15 = 15;
+
   /**
    * The lowest level of a running cluster. A stored ring of a lower level is lifted when it is read, and nodes and
    * clients of a lower level are refused. Log entries, stores and backups of every level are still read.
@@ -74,7 +77,7 @@ public interface FeatureLevel {
   int OLDEST = LEVEL_14;
 
   /** The highest level that this version reads. */
-  int NEWEST = LEVEL_14;
+  int NEWEST = LEVEL_15;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();

@@ -46,6 +46,7 @@ public final class Ring implements WireMessage {
   private final RingMoments moments;
   private final RingSplit split;
   private final boolean hasTaskSettings;
+  private final FormerKeys formerKeys;
   private final RingShard[] byArc;
   private final Map<ShardId, RingShard> byId = new HashMap<>();
 
@@ -58,12 +59,12 @@ public final class Ring implements WireMessage {
   public Ring(String clusterName, String clusterId, long epoch, List<RingNode> nodes, List<RingShard> shards,
       List<Tombstone> tombstones) {
     this(clusterName, clusterId, epoch, NO_REDUNDANCY, FeatureLevel.BASE, nodes, shards, tombstones,
-        RingBackups.NONE, RingMoments.NONE, RingSplit.NONE, false);
+        RingBackups.NONE, RingMoments.NONE, RingSplit.NONE, false, FormerKeys.NONE);
   }
 
   private Ring(String clusterName, String clusterId, long epoch, int redundancy, int featureLevel, List<RingNode> nodes,
       List<RingShard> shards, List<Tombstone> tombstones, RingBackups backups, RingMoments moments,
-      RingSplit split, boolean hasTaskSettings) {
+      RingSplit split, boolean hasTaskSettings, FormerKeys formerKeys) {
     this.clusterName = clusterName;
     this.clusterId = clusterId;
     this.epoch = epoch;
@@ -76,6 +77,7 @@ public final class Ring implements WireMessage {
     this.moments = moments;
     this.split = split;
     this.hasTaskSettings = hasTaskSettings;
+    this.formerKeys = formerKeys;
     this.shards.forEach(shard -> byId.put(shard.shard(), shard));
     byArc = shards.stream()
         .filter(shard -> !shard.shard().isSystem())
@@ -100,7 +102,7 @@ public final class Ring implements WireMessage {
       shards.add(new RingShard(ShardId.of(i + 1), start, groupIds.get(), 1, founder.nodeId(), replicas, null));
     }
     return new Ring(clusterName, clusterId, 1, NO_REDUNDANCY, founder.featureLevel(), List.of(founder), shards,
-        List.of(), RingBackups.NONE, RingMoments.NONE, RingSplit.NONE, false);
+        List.of(), RingBackups.NONE, RingMoments.NONE, RingSplit.NONE, false, FormerKeys.NONE);
   }
 
   /** Returns the shard that holds a partition: the shard whose arc contains the hash of the partition's name. */
@@ -166,14 +168,14 @@ public final class Ring implements WireMessage {
     next.add(node);
     next.sort(Comparator.comparing(RingNode::nodeId));
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones, backups,
-        moments, split, hasTaskSettings);
+        moments, split, hasTaskSettings, formerKeys);
   }
 
   /** Returns the next table, without this node. */
   public Ring withoutNode(NodeId nodeId) {
     List<RingNode> next = nodes.stream().filter(node -> !node.nodeId().equals(nodeId)).toList();
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones, backups,
-        moments, split, hasTaskSettings);
+        moments, split, hasTaskSettings, formerKeys);
   }
 
   /** Returns the next table, with this row in place of the shard's former row. */
@@ -186,7 +188,7 @@ public final class Ring implements WireMessage {
   /** Returns the next table, with these shards. */
   public Ring withShards(List<RingShard> next) {
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, next, tombstones, backups,
-        moments, split, hasTaskSettings);
+        moments, split, hasTaskSettings, formerKeys);
   }
 
   /**
@@ -197,31 +199,31 @@ public final class Ring implements WireMessage {
     next.add(tombstone);
     Ring ring = withShard(shard);
     return new Ring(clusterName, clusterId, ring.epoch, redundancy, featureLevel, nodes, ring.shards, next, backups,
-        moments, split, hasTaskSettings);
+        moments, split, hasTaskSettings, formerKeys);
   }
 
   /** Returns the next table, with these tombstones. */
   public Ring withTombstones(List<Tombstone> next) {
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, next, backups, moments,
-        split, hasTaskSettings);
+        split, hasTaskSettings, formerKeys);
   }
 
   /** Returns the same table with a later epoch. */
   public Ring withEpoch(long later) {
     return new Ring(clusterName, clusterId, later, redundancy, featureLevel, nodes, shards, tombstones, backups,
-        moments, split, hasTaskSettings);
+        moments, split, hasTaskSettings, formerKeys);
   }
 
   /** Returns the next table, with this redundancy. */
   public Ring withRedundancy(int next) {
     return new Ring(clusterName, clusterId, epoch + 1, next, featureLevel, nodes, shards, tombstones, backups, moments,
-        split, hasTaskSettings);
+        split, hasTaskSettings, formerKeys);
   }
 
   /** Returns the next table, with this feature level and these rows of all nodes. */
   public Ring withFeatureLevel(int next, List<RingNode> rows) {
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, next, rows, shards, tombstones, backups, moments,
-        split, hasTaskSettings);
+        split, hasTaskSettings, formerKeys);
   }
 
   /**
@@ -236,19 +238,19 @@ public final class Ring implements WireMessage {
     List<RingNode> rows =
         nodes.stream().map(node -> node.withFeatureLevel(Math.max(node.featureLevel(), FeatureLevel.OLDEST))).toList();
     return new Ring(clusterName, clusterId, epoch, redundancy, FeatureLevel.OLDEST, rows, shards, tombstones, backups,
-        moments, split, hasTaskSettings);
+        moments, split, hasTaskSettings, formerKeys);
   }
 
   /** Returns the next table, with this state of backups. */
   public Ring withBackups(RingBackups next) {
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, next,
-        moments, split, hasTaskSettings);
+        moments, split, hasTaskSettings, formerKeys);
   }
 
   /** Returns the next table, with this state of moments. */
   Ring withMoments(RingMoments next) {
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, backups,
-        next, split, hasTaskSettings);
+        next, split, hasTaskSettings, formerKeys);
   }
 
   /** Returns the next table, with this as its last split, and with the child's row if the split is committed. */
@@ -259,13 +261,20 @@ public final class Ring implements WireMessage {
           null));
     }
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, rows, tombstones, backups,
-        moments, next, hasTaskSettings);
+        moments, next, hasTaskSettings, formerKeys);
   }
 
   /** Returns the next table, which {@link #hasTaskSettings}. */
   public Ring withTaskSettings() {
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, backups,
-        moments, split, true);
+        moments, split, true, formerKeys);
+  }
+
+  /** Returns this table with another state of the former keys, as part of the change that has made it. */
+  public Ring withFormerKeys(FormerKeys next) {
+    assert next == FormerKeys.NONE || featureLevel >= FeatureLevel.LEVEL_15 || broken(this + " cannot store " + next);
+    return new Ring(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, tombstones, backups,
+        moments, split, hasTaskSettings, next);
   }
 
   /** Returns a node's row as a stored table of a level has it: without the fields of higher levels. */
@@ -337,6 +346,10 @@ public final class Ring implements WireMessage {
     return hasTaskSettings;
   }
 
+  public FormerKeys formerKeys() {
+    return formerKeys;
+  }
+
   /** Returns the number of the last attempt at a backup or a moment; 0 before the first. */
   public long lastAttempt() {
     return Math.max(backups.begun(), moments.begun());
@@ -389,7 +402,8 @@ public final class Ring implements WireMessage {
     if (featureLevel >= FeatureLevel.LIVES) {
       nodes.forEach(node -> wire.message(node.life()));
     }
-    boolean hasSplit = hasTaskSettings || !split.equals(RingSplit.NONE);
+    boolean hasKeys = formerKeys != FormerKeys.NONE;
+    boolean hasSplit = hasKeys || hasTaskSettings || !split.equals(RingSplit.NONE);
     boolean hasMoments = hasSplit || !moments.equals(RingMoments.NONE);
     if (hasMoments || !backups.equals(RingBackups.NONE)) {
       wire.bytes(WireWriter.bytesOf(backups));
@@ -400,8 +414,11 @@ public final class Ring implements WireMessage {
     if (hasSplit) {
       wire.bytes(WireWriter.bytesOf(split));
     }
-    if (hasTaskSettings) { // a later field must be preceded by all four in any case
-      wire.bool(true);
+    if (hasKeys || hasTaskSettings) {
+      wire.bool(hasTaskSettings);
+    }
+    if (hasKeys) { // a later field must be preceded by all five in any case
+      wire.int8(formerKeys.ordinal());
     }
   }
 
@@ -456,9 +473,14 @@ public final class Ring implements WireMessage {
     RingSplit split = hasBackups && featureLevel >= FeatureLevel.LEVEL_11 && wire.remaining() > 0
         ? RecordCodec.of(RingSplit.class).read(wire.part(wire.int32())) : RingSplit.NONE;
     boolean hasTaskSettings = featureLevel >= FeatureLevel.LEVEL_12 && wire.remaining() > 0 && wire.bool();
+    int keys = featureLevel >= FeatureLevel.LEVEL_15 && wire.remaining() > 0 ? wire.int8() : 0;
+    if (keys < 0 || keys >= FormerKeys.values().length) {
+      throw new WireFormatException("a ring with the state " + keys + " of the former keys");
+    }
+    FormerKeys formerKeys = FormerKeys.values()[keys];
     try {
       return new Ring(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, tombstones, backups,
-          moments, split, hasTaskSettings);
+          moments, split, hasTaskSettings, formerKeys);
     } catch (IllegalArgumentException e) {
       throw new WireFormatException(e.getMessage());
     }
@@ -470,7 +492,7 @@ public final class Ring implements WireMessage {
         && epoch == ring.epoch && redundancy == ring.redundancy && featureLevel == ring.featureLevel
         && nodes.equals(ring.nodes) && shards.equals(ring.shards)
         && tombstones.equals(ring.tombstones) && backups.equals(ring.backups) && moments.equals(ring.moments)
-        && split.equals(ring.split) && hasTaskSettings == ring.hasTaskSettings;
+        && split.equals(ring.split) && hasTaskSettings == ring.hasTaskSettings && formerKeys == ring.formerKeys;
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.util.List;
 // snippet: shop-order
 public final class OrderActor extends WorkflowActor<Order.Purchase, Receipt> implements Order {
   static final WorkflowDeclaration<Purchase, Receipt> ORDER =
-      WorkflowDeclaration.named(Purchase.class, Receipt.class, OrderActor::run).keysByName()
+      WorkflowDeclaration.named(Purchase.class, Receipt.class, OrderActor::run)
           .deadline(Duration.ofMinutes(15)).versions(1, 2);
 
   public OrderActor() {

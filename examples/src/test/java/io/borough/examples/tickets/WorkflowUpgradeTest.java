@@ -45,7 +45,7 @@ class WorkflowUpgradeTest {
 
   // snippet: evolve-workflow
   static final WorkflowDeclaration<String, Void> DELIVERY =
-      WorkflowDeclaration.named(String.class, Void.class, WorkflowUpgradeTest::deliver).keysByName().versions(1, 2);
+      WorkflowDeclaration.named(String.class, Void.class, WorkflowUpgradeTest::deliver).versions(1, 2);
 
   static Void deliver(Flow flow, String buyer) {
     if (flow.version() >= 2) {

@@ -289,8 +289,8 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
   }
 
   @Override
-  public int foundingLevel() {
-    return calls().foundingLevel();
+  public boolean givesFormerKeys() {
+    return calls().givesFormerKeys();
   }
 
   @Override

@@ -23,9 +23,10 @@ import java.util.regex.Pattern;
  * @param ringEpoch of the ring when it began; a shard may have logged its arc by a slightly later ring
  * @param addedBytes the size of the files that the backup before it does not have
  * @param shards without the system shard
+ * @param formerKeys whether the cluster {@link io.borough.impl.topology.FormerKeys#areKept kept the former keys}
  */
 public record Manifest(String clusterName, String clusterId, long number, long timeMs, int featureLevel, long ringEpoch,
-    int redundancy, long addedBytes, List<Shard> shards) {
+    int redundancy, long addedBytes, List<Shard> shards, boolean formerKeys) {
   /** The most bytes that a reader takes: a manifest of some 200,000 files. */
   static final int MAX_BYTES = 64 << 20;
 
@@ -40,6 +41,12 @@ public record Manifest(String clusterName, String clusterId, long number, long t
    * @param applied what the store has applied at least
    */
   public record Shard(ShardId shard, long arcStart, NodeId node, Checkpointed applied, List<BackupFile> files) {}
+
+  /** Makes the manifest of a cluster that keeps no former keys. */
+  public Manifest(String clusterName, String clusterId, long number, long timeMs, int featureLevel, long ringEpoch,
+      int redundancy, long addedBytes, List<Shard> shards) {
+    this(clusterName, clusterId, number, timeMs, featureLevel, ringEpoch, redundancy, addedBytes, shards, false);
+  }
 
   public BackupId id() {
     return BackupId.of(clusterId, number);
@@ -67,7 +74,7 @@ public record Manifest(String clusterName, String clusterId, long number, long t
         .put("number", number).put("time", Instant.ofEpochMilli(timeMs).toString()).put("featureLevel", featureLevel)
         .put("ringEpoch", ringEpoch).put("redundancy", redundancy).put("addedBytes", addedBytes)
         .put("shards", new JsonArray(shards.stream().map(Manifest::jsonOf).toList()));
-    return SealedJson.write(json);
+    return SealedJson.write(formerKeys ? json.put("formerKeys", true) : json);
   }
 
   private static JsonObject jsonOf(Shard shard) {
@@ -85,7 +92,8 @@ public record Manifest(String clusterName, String clusterId, long number, long t
       Manifest read = new Manifest(Objects.requireNonNull(json.getString("clusterName")), json.getString("clusterId"),
           json.getLong("number"), Instant.parse(json.getString("time")).toEpochMilli(), json.getInteger("featureLevel"),
           json.getLong("ringEpoch"), json.getInteger("redundancy"), json.getLong("addedBytes"),
-          SealedJson.objects(json.getJsonArray("shards")).map(Manifest::shardOf).toList());
+          SealedJson.objects(json.getJsonArray("shards")).map(Manifest::shardOf).toList(),
+          json.getBoolean("formerKeys", false));
       if (!read.id().equals(id)) {
         throw new IllegalArgumentException("it is the manifest of backup " + read.id());
       }

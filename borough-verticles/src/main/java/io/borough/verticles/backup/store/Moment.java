@@ -22,9 +22,10 @@ import java.util.UUID;
  * @param timeMs the log backup has every write that was acknowledged by then
  * @param cuts without the system shard
  * @param splits those that were committed since the previous cut, in their order
+ * @param formerKeys as in a {@link Manifest}
  */
 public record Moment(String clusterId, long number, long previous, long timeMs, int featureLevel, long ringEpoch,
-    List<Cut> cuts, List<Split> splits) {
+    List<Cut> cuts, List<Split> splits, boolean formerKeys) {
   private static final int FORMAT = 1;
   private static final int FORMAT_WITH_SPLITS = 2;
 
@@ -45,6 +46,12 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
    * @param point the first point of the child's arc, unsigned
    */
   public record Split(ShardId parent, long index, ShardId child, long point) {}
+
+  /** Makes the log backup of a cluster that keeps no former keys. */
+  public Moment(String clusterId, long number, long previous, long timeMs, int featureLevel, long ringEpoch,
+      List<Cut> cuts, List<Split> splits) {
+    this(clusterId, number, previous, timeMs, featureLevel, ringEpoch, cuts, splits, false);
+  }
 
   public MomentId id() {
     return new MomentId(BackupId.of(clusterId, number), previous, timeMs,
@@ -71,6 +78,9 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
         .put("clusterId", clusterId).put("number", number).put("previous", previous)
         .put("time", Instant.ofEpochMilli(timeMs).toString()).put("featureLevel", featureLevel)
         .put("ringEpoch", ringEpoch).put("shards", new JsonArray(cuts.stream().map(Moment::jsonOf).toList()));
+    if (formerKeys) {
+      json.put("formerKeys", true);
+    }
     return SealedJson.write(
         splits.isEmpty() ? json : json.put("splits", new JsonArray(splits.stream().map(Moment::jsonOf).toList())));
   }
@@ -94,7 +104,8 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
       Moment read = new Moment(json.getString("clusterId"), json.getLong("number"), json.getLong("previous"),
           timeOf(json), json.getInteger("featureLevel"), json.getLong("ringEpoch"),
           SealedJson.objects(json.getJsonArray("shards")).map(cut -> cutOf(id.attempt(), cut)).toList(),
-          SealedJson.objects(json.getJsonArray("splits", new JsonArray())).map(Moment::splitOf).toList());
+          SealedJson.objects(json.getJsonArray("splits", new JsonArray())).map(Moment::splitOf).toList(),
+          json.getBoolean("formerKeys", false));
       if (!read.id().equals(id)) {
         throw new IllegalArgumentException("its name must be " + read.id().manifest());
       }

@@ -4,6 +4,7 @@ import io.borough.Borough;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.SplitMessages.SplitRequest;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingSplit;
@@ -57,9 +58,18 @@ public final class SimulatedCluster implements AutoCloseable {
   private final Network network;
   private final SimulatedLogs logs;
   private final SimulatedTarget target;
+  private Release release = new Release(FeatureLevel.NEWEST, 0);
   private Ring ring;
   private int joined;
   private SimulatedCluster successor; // null for none
+
+  /**
+   * What nodes show of an earlier release, although they run this build.
+   *
+   * @param featureLevel the highest that they announce
+   * @param foundingLevel the level that the id of a new cluster has; 0 for its founder's
+   */
+  public record Release(int featureLevel, int foundingLevel) {}
 
   /** Creates a cluster without nodes. The caller closes the world after it. */
   public SimulatedCluster(World world) {
@@ -96,6 +106,16 @@ public final class SimulatedCluster implements AutoCloseable {
   public SimulatedCluster onStart(Function<SimulatedNode, Future<?>> deploy) {
     deployments.add(deploy);
     return this;
+  }
+
+  /** Sets the release of every later start of a data node. A cluster that replaces this one has the newest. */
+  public SimulatedCluster running(Release next) {
+    release = next;
+    return this;
+  }
+
+  Release runningRelease() {
+    return release;
   }
 
   BoroughOptions optionsOf(SimulatedNode node) {

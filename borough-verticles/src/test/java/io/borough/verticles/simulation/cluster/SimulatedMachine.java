@@ -18,6 +18,7 @@ import io.borough.verticles.node.Machine;
 import io.borough.verticles.node.Machine.Connected;
 import io.borough.verticles.node.NodeHome;
 import io.borough.verticles.ring.DataFolder;
+import io.borough.verticles.ring.Founders;
 import io.borough.verticles.ring.NodeRecord;
 import io.borough.verticles.shard.ShardHost;
 import io.borough.verticles.simulation.log.SimulatedLogs;
@@ -43,16 +44,19 @@ final class SimulatedMachine implements Machine, ClientNode.VertxSource {
   private final Carrier carrier;
   private final SimulatedLogs logs;
   private final SimulatedTarget target;
+  private final SimulatedCluster.Release release;
   private final Deque<Runnable> unreleased = new ArrayDeque<>();
   private RocksStores stores;
   private ShardHost host;
 
-  SimulatedMachine(Life life, BoroughOptions options, Carrier carrier, SimulatedLogs logs, SimulatedTarget target) {
+  SimulatedMachine(Life life, BoroughOptions options, Carrier carrier, SimulatedLogs logs, SimulatedTarget target,
+      SimulatedCluster.Release release) {
     this.life = life;
     this.options = options;
     this.carrier = carrier;
     this.logs = logs;
     this.target = target;
+    this.release = release;
   }
 
   RocksStores stores() {
@@ -68,6 +72,11 @@ final class SimulatedMachine implements Machine, ClientNode.VertxSource {
     while (!unreleased.isEmpty()) {
       unreleased.pop().run();
     }
+  }
+
+  @Override
+  public int featureLevel() {
+    return release.featureLevel();
   }
 
   @Override
@@ -102,6 +111,9 @@ final class SimulatedMachine implements Machine, ClientNode.VertxSource {
     DataFolder folder =
         DataFolder.open(Path.of(options.getDataDir()), options.getClusterName(), life.ticker().environment());
     resources.add(releasing(folder::close));
+    if (release.foundingLevel() != 0 && options.getBase().isEmpty() && !folder.node().hasCluster()) {
+      Founders.begin(folder, release.foundingLevel(), life.ticker().environment());
+    }
     InetAddress address = InetAddress.getLoopbackAddress();
     String to = options.getBackup().getTo();
     return new NodeHome(folder, new HostAddress(address, address, options.getHost()), null,

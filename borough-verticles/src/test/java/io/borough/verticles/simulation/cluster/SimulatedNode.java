@@ -87,7 +87,7 @@ public final class SimulatedNode {
     BoroughOptions options = cluster.optionsOf(this);
     keepsFeedFiles = options.getFeed().getHistoryBytes() > 0;
     machine = new SimulatedMachine(life, options, new MemoryCarrier(cluster.network(), world.trace(), this),
-        cluster.logs(), cluster.target());
+        cluster.logs(), cluster.target(), cluster.runningRelease());
     borough = isClient() ? new ClientNode(machine, options.validate(), life.ticker(), life.clock())
         : NodeProvider.dataNode(vertx(), options, machine, life.ticker(), life.clock());
     borough.exceptionHandler(world::fail).leftHandler(left -> {

@@ -4,6 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Environment;
 import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.FormerKeys;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
@@ -46,6 +47,7 @@ public final class Restore {
   private final Environment environment;
   private final Deque<Child> children = new ArrayDeque<>(); // whose parents' replays have passed their splits
   private Erased erased;
+  private int restoredLevel;
   private boolean hasTaskSettings; // whether a store has their entry
 
   /**
@@ -94,15 +96,19 @@ public final class Restore {
     int level = backup.featureLevel();
     long epoch = backup.ringEpoch();
     int shards = backup.shards().size();
+    boolean keptKeys = backup.formerKeys();
     if (!route.moments().isEmpty()) {
       Moment last = target.log().moment(route.moments().get(route.moments().size() - 1));
       requireReadable("moment " + last.id(), last.featureLevel());
       level = last.featureLevel();
       epoch = last.ringEpoch();
       shards = last.cuts().size();
+      keptKeys = last.formerKeys();
     }
     LaterErasures erasures = new LaterErasures(target, route);
-    level = Math.max(level, FeatureLevel.OLDEST);
+    FormerKeys keys = FormerKeys.areGiven(backup.clusterId(), level, keptKeys) ? FormerKeys.KEPT : FormerKeys.NONE;
+    restoredLevel = level;
+    level = Math.max(level, FeatureLevel.LEVEL_15); // the ring of a lower level cannot keep the former keys
     try (RestoredFolder folder = RestoredFolder.open(data, clusterName, environment.strongRandom())) {
       try {
         requireSpace(folder.shards(), backup.info().bytes() + erasures.spareBytes() + SPARE_BYTES);
@@ -111,7 +117,7 @@ public final class Restore {
         if (rows.size() != shards) {
           throw ErrorCode.CORRUPT_DATA.failure("the log leads to " + rows.size() + " shards instead of " + shards);
         }
-        Ring ring = ring(clusterName, redundancy, node, rows, level, epoch);
+        Ring ring = ring(clusterName, redundancy, node, rows, level, epoch).withFormerKeys(keys);
         seedSystem(ring, new GroupSeed(folder.shards(), ring.shard(ShardId.SYSTEM).groupId()));
         folder.finish(ring);
         erased = erasures.result();
@@ -126,6 +132,11 @@ public final class Restore {
   /** Returns what {@link #into} has left out. */
   public Erased erased() {
     return erased;
+  }
+
+  /** Returns the feature level that the former cluster had in the state that {@link #into} has restored. */
+  public int restoredLevel() {
+    return restoredLevel;
   }
 
   /** Throws {@code FORMAT_TOO_NEW} unless this version reads the stores of a backup. */

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** A client for the jars of release 13.1, which makes a backup, runs a {@link KeyedOrder}, and prints its keys. */
+/** A client for the jars of a release, which makes a backup, runs a {@link KeyedOrder}, and prints its keys. */
 final class KeyedOrderClient {
   private static final int POLLS = 600;
 

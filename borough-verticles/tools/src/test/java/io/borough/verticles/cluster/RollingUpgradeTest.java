@@ -55,6 +55,10 @@ class RollingUpgradeTest {
       "fe8da5754ba27dd843c6158a41411f9b97c1568ae00036b23070ac9c60de72be",
       "10588b7bfe53e6376d8205228e3714efc3c38bbb6d69705a8e5f4ddfb7bfef43",
       "68032cb002af576e7057f419f830a28898bb4560e025213d77e991df4632bdaf");
+  private static final String KEYS_BY_NAME = String.join(" ",
+      "e5b5b6aa3afac474a83986052fc5c7dfc588da746b8f36c54f387611460be842",
+      "9c39e9ba7b2692513b00a38a6920379d20a00c9627f7f2230e09a5663cf81ba7",
+      "e26ae537666c179ec40d661cb87faf2b20f5efaa5a9b28e2da0121e7c7d4540d");
   private static final UnaryOperator<ForkedNode> THIS_BUILD = node -> node.running(null).withMain(Errands.Node.class);
 
   @TempDir
@@ -78,30 +82,36 @@ class RollingUpgradeTest {
     }
   }
 
-  @Test
+  /** The order has no {@code keysByName()}, so both releases give it the keys of level 13. */
+  @ParameterizedTest
+  @EnumSource(names = {"RELEASE", "RELEASE_13_1"})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void aClusterOfLevel13KeepsTheKeysOfNamedStepsAfterItsUpgradeAndARestore() throws IOException, URISyntaxException {
+  void theRiseBeginsABackupAndGivesKeysByNameAndARestoreFromBeforeItNamesItsKeys(PreviousBuild build)
+      throws IOException, URISyntaxException {
+    String before;
     try (ForkedCluster cluster = new ForkedCluster(folder, "--backup-to", backups.toString()).onSockets()) {
-      ForkedNode node =
-          cluster.make().running(withTestClasses(PreviousBuild.RELEASE_13_1)).withMain(KeyedOrder.Actor.class);
+      ForkedNode node = cluster.make().running(withTestClasses(build)).withMain(KeyedOrder.Actor.class);
       cluster.start(List.of(node));
-      assertThat(outputOf(PreviousBuild.RELEASE_13_1, KeyedOrderClient.class, node.address())).contains(KEYS_OF_13);
+      assertThat(outputOf(build, KeyedOrderClient.class, node.address())).contains(KEYS_OF_13);
 
       assertThat(node.stop()).isZero();
       node.running(null).launch().awaitReady();
       awaitNewestLevel(List.of(node));
       Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
+      Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> await(client.admin().backups()).size() == 2);
+      before = await(client.admin().backups()).getFirst().id();
       List.of(KeyedOrder.RUN, KeyedOrder.CHILD).forEach(run -> await(client.partition(run).drop()));
-      assertThat(KeyedOrderClient.keys(client)).isEqualTo(KEYS_OF_13);
+      assertThat(KeyedOrderClient.keys(client)).isEqualTo(KEYS_BY_NAME);
     }
     try (ForkedCluster restored = new ForkedCluster(folder.resolve("restored")).onSockets()) {
       ForkedNode node = restored.make().withMain(KeyedOrder.Actor.class);
-      Run restore = Run.of("restore", "--from=" + backups, "--data=" + node.data(), "--copies=1");
+      Run restore = Run.of("restore", "--from=" + backups, "--backup=" + before, "--data=" + node.data(), "--copies=1");
       assertThat(restore.exitCode()).as(restore.err()).isZero();
+      assertThat(restore.err()).contains(build == PreviousBuild.RELEASE ? "keysByName()" : "the keys of level 13");
       awaitNewestLevel(restored.start(List.of(node)).nodes());
       Borough client = restored.client(new BoroughOptions().setRequestTimeoutMs(60_000));
       await(client.admin().resume());
-      assertThat(KeyedOrderClient.keys(client)).isEqualTo(KEYS_OF_13);
+      assertThat(KeyedOrderClient.keys(client)).isEqualTo(build == PreviousBuild.RELEASE ? KEYS_BY_NAME : KEYS_OF_13);
     }
   }
 
@@ -181,11 +191,7 @@ class RollingUpgradeTest {
         assertAFeedFollows(client);
         Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions() // the client learns of the level later
             .untilAsserted(() -> await(client.admin().pauseTasks("errand")));
-        if (level < FeatureLevel.NEWEST) {
-          refuseToReturn(nodes.get(1), previous);
-        } else { // the release reads all that this build writes, so the way back stays open
-          List.of(previous, THIS_BUILD).forEach(version -> restart(cluster, 1, version, load));
-        }
+        refuseToReturn(nodes.get(1), previous);
         cluster.awaitSettled();
         assertThat(await(client.admin().taskLimits())).filteredOn(TaskLimits::paused).map(TaskLimits::name)
             .containsExactly("errand");

@@ -66,12 +66,9 @@ public final class Program {
       await(borough.start());
       borough.tasks(Bank.class, task -> new FakeBank(task.id()), new TaskOptions());
       await(borough.deployService("till/*", Till.class, TillActor::new, new ActorOptions()));
-      await(borough.deployService("order/*", Order.class, () -> new OrderActor(true), new ActorOptions()));
-      await(borough.deployService("plain/*", Order.class, () -> new OrderActor(false), new ActorOptions()));
+      await(borough.deployService("order/*", Order.class, OrderActor::new, new ActorOptions()));
       await(till(borough, "inlet").startOrder("order/1"));
       reportKeys("keys by name", 6, report);
-      await(till(borough, "inlet").startOrder("plain/1"));
-      reportKeys("the keys of a run without them, whose child's declaration has them", 6, report);
       await(till(borough, "a").derive("invoice 17", false));
       reportKeys("derived ids", 3, report);
       await(till(borough, "b").derive("invoice 17", true));
@@ -161,8 +158,8 @@ public final class Program {
     private static final WorkflowDeclaration<String, Void> ORDER =
         WorkflowDeclaration.named(String.class, Void.class, OrderActor::run).signals(REPLY, NOTE, CLOSE);
 
-    public OrderActor(boolean keysByName) {
-      super(keysByName ? ORDER.keysByName() : ORDER);
+    public OrderActor() {
+      super(ORDER);
     }
 
     private static Void run(Flow flow, String who) {

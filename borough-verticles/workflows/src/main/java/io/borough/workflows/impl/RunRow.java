@@ -20,9 +20,6 @@ public final class RunRow {
   /** The ids of an inferred run of this level may follow its steps' {@link StepRow#cause causes}. */
   public static final int LEVEL_13 = 13;
 
-  /** In a cluster that was founded at this feature level or later, a new run has a {@link #home}. */
-  public static final int LEVEL_14 = 14;
-
   private static final int FORMAT = 1; // of this value and of the steps
   private static final int OWN_DIGITS = 20; // of a round's id; all rounds of a run share the other twelve
 

@@ -37,8 +37,7 @@ import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.stream.InboundStream;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.ClusterIds;
-import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.FormerKeys;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
@@ -166,10 +165,10 @@ public final class PartitionCalls {
     return node.parts().routes().longestWaitMs();
   }
 
-  /** See {@link ClusterIds#foundingLevelOf}. */
-  public int foundingLevel() {
+  /** See {@link FormerKeys#areGiven(Ring)}. */
+  public boolean givesFormerKeys() {
     Ring ring = node.parts().routes().ring();
-    return ring == null ? FeatureLevel.BASE : ClusterIds.foundingLevelOf(ring.clusterId());
+    return ring != null && FormerKeys.areGiven(ring);
   }
 
   /** Returns the cluster's id, from which {@linkplain Cause causes} follow; null without a ring. */

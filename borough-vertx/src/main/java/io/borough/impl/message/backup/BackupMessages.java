@@ -40,8 +40,12 @@ public sealed interface BackupMessages extends RecordMessage {
   /** Ends the rest of a restored cluster; answered with {@code RingMessages.RingReply}. */
   record ResumeRequest() implements BackupMessages {}
 
-  /** Has the ring apply {@link RingBackups#want}; answered with {@code RingMessages.RingReply}. */
-  record WantBackup() implements BackupMessages {}
+  /**
+   * Has the ring apply {@link RingBackups#want}; answered with {@code RingMessages.RingReply}.
+   *
+   * @param isRequested whether a caller has asked for the backup, and not a schedule
+   */
+  record WantBackup(boolean isRequested) implements BackupMessages {}
 
   /** Has the ring apply {@link RingBackups#begin}; answered with {@code RingMessages.RingReply}. */
   record BeginBackup(long number) implements BackupMessages {}

@@ -31,7 +31,7 @@ final class BackupDrills {
     at.fails(at.bystander.call(node -> node.admin().backups()), Stage.PROMPT_MS, ErrorCode.INVALID_OPTION);
     at.refuses(at.follower, cut(at, 1, 0), ErrorCode.INVALID_OPTION);
     // A former coordinator, which had a target, has asked for a backup.
-    at.succeeds(at.send(at.cluster.leaderOf(ShardId.SYSTEM), new WantBackup(), 1_000), Stage.PROMPT_MS);
+    at.succeeds(at.send(at.cluster.leaderOf(ShardId.SYSTEM), new WantBackup(true), 1_000), Stage.PROMPT_MS);
     at.happens("the backup fails", 0, 400, () -> at.cluster.ring().backups().ended().hasFailed());
     at.cluster.options(options -> options.getBackup().setTo(at.cluster.folder().resolve("target").toString()));
     for (SimulatedNode node : at.cluster.nodes()) {

@@ -2,6 +2,7 @@ package io.borough.verticles.cli.offline;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.info.BackupInfo;
 import io.borough.options.BoroughOptions;
@@ -118,7 +119,22 @@ public final class RestoreCommand implements Callable<Integer> {
     if (ring.wantedCopies() > 1) {
       console.err().println("each shard has 1 of " + ring.wantedCopies() + " copies until further nodes join");
     }
+    noteKeys(ring, restore.restoredLevel());
     return ExitCodes.DONE;
+  }
+
+  /** A backup shows neither whether the application has workflows, nor how its former code has declared them. */
+  private void noteKeys(Ring ring, int restoredLevel) {
+    if (ring.formerKeys().areKept()) {
+      console.err().println("new runs of workflows keep the keys of level 13, so that a provider recognizes their"
+          + " steps. Run 'borough backup' when the resumed cluster has caught up; later runs have keys by name."
+          + " If the former cluster has given keys by name since this backup, compare its runs since then with the"
+          + " provider's records before you resume");
+    } else if (restoredLevel < FeatureLevel.LEVEL_15) {
+      console.err().println("new runs of workflows get keys by name. If a workflow lacked keysByName() on release 14,"
+          + " its runs that began after this backup get other keys than they had, and may pay twice: compare them"
+          + " with the provider's records before you resume");
+    }
   }
 
   private static String textOf(Restore.Erased erased) {

@@ -46,7 +46,7 @@ final class FlowSteps implements Steps {
   static WorkflowDeclaration<Script, Integer> declare(Function<Script, Release> releases) {
     return WorkflowDeclaration
         .named(Script.class, Integer.class, (flow, script) -> new FlowSteps(flow, script, releases.apply(script)).run())
-        .keysByName().signals(SIGNALS.get(0), SIGNALS.get(1), UNHEEDED, GO, NEVER);
+        .signals(SIGNALS.get(0), SIGNALS.get(1), UNHEEDED, GO, NEVER);
   }
 
   private int run() {

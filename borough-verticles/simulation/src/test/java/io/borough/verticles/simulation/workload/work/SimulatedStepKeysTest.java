@@ -6,6 +6,7 @@ import io.borough.Borough;
 import io.borough.ServiceActor;
 import io.borough.Task;
 import io.borough.error.HandlerException;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.BufferSink;
@@ -113,7 +114,7 @@ class SimulatedStepKeysTest {
         flow.signal(GO).await();
         method.accept(flow);
         return null;
-      }).signals(GO).keysByName());
+      }).signals(GO));
     }
 
     @Override
@@ -125,7 +126,7 @@ class SimulatedStepKeysTest {
   /** Pays by a task, and in its next round by a child of its own. */
   private static final class WageActor extends WorkflowActor<String, Void> implements Wage {
     WageActor() {
-      super(WorkflowDeclaration.named(String.class, Void.class, WageActor::run).keysByName());
+      super(WorkflowDeclaration.named(String.class, Void.class, WageActor::run));
     }
 
     private static Void run(Flow flow, String what) {
@@ -186,14 +187,18 @@ class SimulatedStepKeysTest {
     });
   }
 
-  /** Takes the digits of a cluster's id that tell its founding level. */
-  private void restore(String backup, String founding) throws IOException {
+  private void restore(String backup) throws IOException {
+    restore(backup, "$1", FeatureLevel.NEWEST);
+  }
+
+  /** Takes the digits of a cluster's id that tell its founding level, and the level that the backup is to have. */
+  private void restore(String backup, String founding, int level) throws IOException {
     try (BackupTarget from = new BackupTarget(BackupStores.open("--from", backups()))) {
       cluster = cluster.replace();
       Manifest stored = from.manifest(BackupId.parse(backup));
       Chain.Route route = Chain.Route.of(new Manifest(stored.clusterName(),
           stored.clusterId().replaceFirst("-(8...)-", "-" + founding + "-"), stored.number(), stored.timeMs(),
-          stored.featureLevel(), stored.ringEpoch(), stored.redundancy(), stored.addedBytes(), stored.shards()));
+          level, stored.ringEpoch(), stored.redundancy(), stored.addedBytes(), stored.shards()));
       new Restore(from, route, bytes -> { }, cluster.world().start("restore").ticker().environment())
           .into(cluster.firstDataFolder(), stored.clusterName());
     }
@@ -211,7 +216,7 @@ class SimulatedStepKeysTest {
 
     isBadRelease = false;
     persons = List.of("bob", "ann");
-    restore(backup, "$1");
+    restore(backup);
     finish(RUN);
 
     assertThat(effects.values()).containsExactlyInAnyOrder(expected);
@@ -261,14 +266,14 @@ class SimulatedStepKeysTest {
   @Test
   void anImportedRunOfLevel13AndItsChildKeepTheirKeys() throws IOException {
     found(SimulatedStepKeysTest::takeEachKindOfStep);
-    restore(backUp(), "800d");
     String empty = backUp();
+    restore(empty, "800d", FeatureLevel.LEVEL_14);
     startRun();
     Buffer export = export();
     finish(RUN);
     keys.clear();
 
-    restore(empty, "800e");
+    restore(empty);
     importFrom(export, RUN);
     finish(RUN);
 
@@ -313,17 +318,14 @@ class SimulatedStepKeysTest {
         "undo 5057db6953be1f5ec7f7a8f1864360585fcb30359fb250b16d377d1bbf1ab2f1");
   }
 
-  /** The literals are those of release 13.1. The cluster has a higher level, and its id says that of its founding. */
+  /** The literals are those of release 13.1. */
   @Test
-  void aClusterThatWasFoundedAtLevel13KeepsItsKeysAlsoAfterARestore() throws IOException {
+  void aClusterThatWasFoundedAtLevel13KeepsItsKeysAfterARestoreFromBelowLevel15() throws IOException {
     found(SimulatedStepKeysTest::takeEachKindOfStep);
-    restore(backUp(), "800d");
-    String backup = backUp();
-    List<String> first = keysOfEachKindOfStep();
 
-    restore(backup, "$1");
+    restore(backUp(), "800d", FeatureLevel.LEVEL_14);
 
-    assertThat(keysOfEachKindOfStep()).isEqualTo(first).containsExactly(
+    assertThat(keysOfEachKindOfStep()).containsExactly(
         "call 10588b7bfe53e6376d8205228e3714efc3c38bbb6d69705a8e5f4ddfb7bfef43",
         "child 68032cb002af576e7057f419f830a28898bb4560e025213d77e991df4632bdaf",
         "child's tax 14588333b1575d6c675455c554e0d77f7642713afcfafe0e734a5a6ea584cfdb",

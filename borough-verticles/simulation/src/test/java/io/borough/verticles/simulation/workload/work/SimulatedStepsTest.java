@@ -12,6 +12,7 @@ import io.borough.Partition;
 import io.borough.ServiceActor;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.StatusRequest;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.BufferSink;
@@ -300,7 +301,6 @@ class SimulatedStepsTest {
     effects.clear();
 
     stored = null;
-    code = code.keysByName();
     restore(backup, clusterId -> clusterId.replaceFirst("-8(...)-", "-4$1-"));
     scenario.until(PATIENCE, () -> effects.size() == 3);
 
@@ -320,7 +320,7 @@ class SimulatedStepsTest {
       cluster = cluster.replace();
       Manifest stored = from.manifest(BackupId.parse(backup));
       Chain.Route route = Chain.Route.of(new Manifest(stored.clusterName(), clusterId.apply(stored.clusterId()),
-          stored.number(), stored.timeMs(), stored.featureLevel(), stored.ringEpoch(), stored.redundancy(),
+          stored.number(), stored.timeMs(), FeatureLevel.LEVEL_14, stored.ringEpoch(), stored.redundancy(),
           stored.addedBytes(), stored.shards()));
       new Restore(from, route, bytes -> { }, cluster.world().start("restore").ticker().environment())
           .into(cluster.firstDataFolder(), stored.clusterName());

@@ -27,7 +27,7 @@ final class CheckoutActor extends WorkflowActor<Order, String> implements Checko
   }
 
   static WorkflowDeclaration<Order, String> declare() {
-    return WorkflowDeclaration.named(Order.class, String.class, CheckoutActor::run).keysByName().signals(APPROVAL);
+    return WorkflowDeclaration.named(Order.class, String.class, CheckoutActor::run).signals(APPROVAL);
   }
 
   private static String run(Flow flow, Order order) {

@@ -45,7 +45,7 @@ final class MemberActor extends WorkflowActor<Member.Input, Member.Notes> implem
   static WorkflowDeclaration<Input, Notes> declare(BooleanSupplier descends) {
     return WorkflowDeclaration
         .named(Input.class, Notes.class, (flow, input) -> run(flow, input, descends.getAsBoolean()))
-        .keysByName().signals(NEWS);
+        .signals(NEWS);
   }
 
   private static Notes run(Flow flow, Input input, boolean descends) {
