@@ -45,10 +45,10 @@ final class PlainRun implements Steps {
     };
   }
 
-  /** A wait takes its signal when it is first awaited. */
+  /** A wait takes its signal when it is first awaited. In an inferred run it does so when it begins. */
   private IntSupplier waitFor(int variant) {
     return new IntSupplier() {
-      private int ordinal;
+      private int ordinal = script.runsNamed() ? 0 : ++signals[variant];
 
       @Override
       public int getAsInt() {
