@@ -183,10 +183,11 @@ final class TaskAttempts implements TaskSlots.Taker {
           TaskOutcome.ofFailure(failures, TaskResult.TOO_MANY_FAILURES, text).inheriting(due.input()).toBuffer());
     }
     long askedMs = askedPauseMs(cause);
+    int asked = AskedPauses.of(task) + (askedMs > 0 ? 1 : 0);
     long pauseMs = askedMs > 0 ? askedMs : StoredTimer.pauseMs(
-        new Backoff(options.getFirstPauseMs(), TaskOptions.MAX_PAUSE_MS), task.failures(), led.random());
-    return led.writeUntilApplied(task.partition(),
-        List.of(new TaskChange.NoteFailure(task.key(), task.started(), false, failures, text, pauseMs)));
+        new Backoff(options.getFirstPauseMs(), TaskOptions.MAX_PAUSE_MS), task.failures() - asked, led.random());
+    return led.writeUntilApplied(task.partition(), List.of(new TaskChange.NoteFailure(task.key(), task.started(),
+        false, failures, AskedPauses.noted(text, asked), pauseMs)));
   }
 
   /** Returns the delay of a {@link RetryLater}, or 0 for another failure. */
