@@ -30,14 +30,14 @@ public record Page<K, V>(List<Row<K, V>> rows, boolean more, String cursor) {
    */
   public record Row<K, V>(K key, V value) {}
 
-  /** {@return the keys of the rows, in their order} */
+  /** {@return the keys of the rows in their order, as a {@link Listing} that is cut if more rows follow} */
   public List<K> keys() {
-    return rows.stream().map(Row::key).toList();
+    return new Listing<>(rows.stream().map(Row::key).toList(), more);
   }
 
-  /** {@return the values of the rows, in their order} */
+  /** {@return the values of the rows in their order, as a {@link Listing} that is cut if more rows follow} */
   public List<V> values() {
-    return rows.stream().map(Row::value).toList();
+    return new Listing<>(rows.stream().map(Row::value).toList(), more);
   }
 
   /** {@return a new map of the rows, in their order} */

@@ -91,34 +91,44 @@ public final class Subscribers<T> {
    *     ended on either side
    */
   public ReadStream<T> add() {
-    return add(List.of(), 1);
+    return add(new Listing<>(List.of(), false), 1);
   }
 
   /**
    * Adds a reader that has missed something. Its stream begins with that, and goes on with what is published from now
    * on.
    *
-   * <p>If there may be more that it has missed, the stream fails after these items with {@link #MORE}, so that the
-   * reader asks again from the last one. That is so when there are as many items as the limit, and when they have more
+   * <p>If it has missed more, the stream fails after these items with {@link #MORE}, so that the reader asks again
+   * from the last one. That is so when the list was cut, when it has more items than the limit, and when they have more
    * bytes than half of what may wait for a reader.
    *
-   * @param missed the first items that the reader does not have, in their order
-   * @param limit how many items the list has at most; 1 or more
+   * @param missed the first items that the reader does not have, in their order, as a {@link Listing}, which knows
+   *     whether more follow. {@link Page#values} and {@link ReadTurn#list} return one, and {@link Listing#map} converts
+   *     it
+   * @param limit the most items with which one stream begins; 1 or more
    * @return its stream, for a reply
-   * @throws IllegalArgumentException when an item has no JSON form
+   * @throws IllegalArgumentException for an item without a JSON form, a list that is no listing, or a limit below 1
    */
   public ReadStream<T> add(List<T> missed, int limit) {
+    if (limit < 1) {
+      throw new IllegalArgumentException("limit: " + limit + " is less than 1");
+    }
+    if (!(missed instanceof Listing<T> listing)) {
+      throw new IllegalArgumentException("the list of missed items cannot tell whether more follow, so a reader could"
+          + " skip some: pass a page's values() as they are, convert them by Listing.map, or pass new Listing<>(items,"
+          + " more)");
+    }
     share = share != null ? share : unread.shareOf(this);
     int allowedBytes = unread.allowedBytes(maxWaitingBytes);
     Source source = new Source();
-    for (T item : missed) {
+    for (T item : missed.subList(0, Math.min(limit, missed.size()))) {
       if (source.waitingBytes > allowedBytes / 2) {
         break;
       }
       source.put(new Published<>(item, declared));
     }
     // also after a large last item: with new items behind it, the reader would be dropped before it has read that item
-    boolean more = missed.size() >= limit || source.waitingBytes > allowedBytes / 2;
+    boolean more = listing.isCut() || missed.size() > limit || source.waitingBytes > allowedBytes / 2;
     if (more) {
       source.end(new HandlerException(503, MORE, "there is more: ask again from the last item"));
     } else {

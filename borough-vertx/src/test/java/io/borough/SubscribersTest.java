@@ -22,6 +22,10 @@ class SubscribersTest {
   private final Subscribers<Buffer> subscribers = new Subscribers<>(1_000);
   private final List<String> heard = new ArrayList<>();
 
+  private static List<Buffer> whole(Buffer... items) {
+    return new Listing<>(List.of(items), false);
+  }
+
   private ReadStream<Buffer> reader() {
     return subscribers.add().exceptionHandler(cause -> heard.add("failed")).endHandler(end -> heard.add("end"))
         .handler(item -> heard.add(item.toString()));
@@ -125,15 +129,16 @@ class SubscribersTest {
   /** Who asks again from the last item gets the next ones, and misses none in between. */
   @Test
   void aReaderGetsWhatItHasMissedAndThenTheNews() {
-    List<Buffer> missed = List.of(Buffer.buffer("a"), Buffer.buffer("bb"));
-    ReadStream<Buffer> reader = subscribers.add(missed, 3);
+    List<Buffer> missed = whole(Buffer.buffer("a"), Buffer.buffer("bb"));
+    ReadStream<Buffer> reader = subscribers.add(missed, 2);
     subscribers.publish(Buffer.buffer("ccc"));
     hear(reader);
     assertThat(heard).containsExactly("1", "2", "3");
-    hear(subscribers.add(missed, 2)); // there may be more
-    assertThat(heard).containsExactly("1", "2", "3", "1", "2", "HANDLER_REFUSED");
+    hear(subscribers.add(missed, 1));
+    assertThat(heard).containsExactly("1", "2", "3", "1", "HANDLER_REFUSED");
     heard.clear();
-    hear(subscribers.add(Collections.nCopies(10, Buffer.buffer(new byte[300])), 100)); // of 1,000 bytes that may wait
+    List<Buffer> large = Collections.nCopies(10, Buffer.buffer(new byte[300])); // of 1,000 bytes that may wait
+    hear(subscribers.add(new Listing<>(large, false), 100));
     assertThat(heard).containsExactly("300", "300", "HANDLER_REFUSED");
     assertThat(subscribers.count()).isEqualTo(1);
   }
@@ -144,12 +149,12 @@ class SubscribersTest {
    */
   @Test
   void aReaderGetsPastALargeItemThatItHasMissedWhileOthersArePublished() {
-    List<Buffer> missed = List.of(Buffer.buffer("a"), Buffer.buffer(new byte[4_000])); // of 1,000 bytes that may wait
+    List<Buffer> missed = whole(Buffer.buffer("a"), Buffer.buffer(new byte[4_000])); // of 1,000 bytes that may wait
     ReadStream<Buffer> reader = subscribers.add(missed, 100);
     subscribers.publish(Buffer.buffer("news"));
     hear(reader);
     assertThat(heard).containsExactly("1", "4000", "HANDLER_REFUSED"); // it asks again from the large one
-    hear(subscribers.add(List.of(Buffer.buffer("news")), 100));
+    hear(subscribers.add(whole(Buffer.buffer("news")), 100));
     assertThat(heard).endsWith("HANDLER_REFUSED", "4");
     assertThat(subscribers.count()).isEqualTo(1);
   }

@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import io.borough.Answer;
 import io.borough.KeyRange;
+import io.borough.Listing;
 import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ScanOptions;
@@ -391,7 +392,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
       WorkflowStatus<R> status = outside ? OutsideStatus.of(currentStatus()) : currentStatus();
       Subscribers<WorkflowStatus<R>> group = status.state().hasEnded() ? new Subscribers<>(WATCHER_BYTES)
           : outside ? outsiders : awaitsResult() ? awaiters : watchers;
-      ReadStream<WorkflowStatus<R>> stream = group.add(List.of(status), Integer.MAX_VALUE);
+      ReadStream<WorkflowStatus<R>> stream = group.add(new Listing<>(List.of(status), false), 1);
       if (status.state().hasEnded()) {
         group.end();
       }

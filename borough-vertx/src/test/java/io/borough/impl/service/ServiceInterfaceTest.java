@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.borough.Listing;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Subscribers;
@@ -94,7 +95,7 @@ class ServiceInterfaceTest {
 
     @Override
     public Future<ReadStream<Point>> path(List<Point> points) {
-      return Future.succeededFuture(points.isEmpty() ? null : POINTS.add(points, 10));
+      return Future.succeededFuture(points.isEmpty() ? null : POINTS.add(new Listing<>(points, false), 10));
     }
   }
 

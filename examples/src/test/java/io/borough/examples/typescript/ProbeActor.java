@@ -1,6 +1,7 @@
 package io.borough.examples.typescript;
 
 import io.borough.ItemStream;
+import io.borough.Listing;
 import io.borough.Page;
 import io.borough.ServiceActor;
 import io.borough.Subscribers;
@@ -134,7 +135,7 @@ public final class ProbeActor extends ServiceActor implements Probe {
 
   @Override
   public Future<ReadStream<Long>> cut(List<Long> items) {
-    return Future.succeededFuture(watchers.add(items, items.size()));
+    return Future.succeededFuture(watchers.add(new Listing<>(items, true), items.size()));
   }
 
   @Override

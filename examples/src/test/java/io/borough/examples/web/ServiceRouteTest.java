@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.borough.Borough;
+import io.borough.Listing;
 import io.borough.ServiceActor;
 import io.borough.Shared;
 import io.borough.Subscribers;
@@ -131,7 +132,8 @@ class ServiceRouteTest {
 
     @Override
     public Future<ReadStream<String>> news(int missed) {
-      return Future.succeededFuture(readers.add(LongStream.range(0, missed).mapToObj(Long::toString).toList(), 500));
+      List<String> items = LongStream.range(0, missed).mapToObj(Long::toString).toList();
+      return Future.succeededFuture(readers.add(new Listing<>(items, missed >= 500), 500));
     }
 
     @Override
@@ -148,7 +150,7 @@ class ServiceRouteTest {
 
     @Override
     public Future<ReadStream<Buffer>> bytes() {
-      return Future.succeededFuture(raw.add(List.of(Buffer.buffer("a\nb")), 2));
+      return Future.succeededFuture(raw.add(new Listing<>(List.of(Buffer.buffer("a\nb")), false), 2));
     }
 
     @Override

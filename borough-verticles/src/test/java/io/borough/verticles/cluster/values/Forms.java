@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.borough.Listing;
 import io.borough.ServiceActor;
 import io.borough.Subscribers;
 import io.borough.verticles.cluster.values.Mirror.Circle;
@@ -226,7 +227,7 @@ interface Forms {
     @Override
     public Future<ReadStream<RawText>> rawLines(String json) {
       Subscribers<RawText> readers = new Subscribers<>();
-      ReadStream<RawText> stream = readers.add(List.of(new RawText(json)), 2);
+      ReadStream<RawText> stream = readers.add(new Listing<>(List.of(new RawText(json)), false), 1);
       readers.end();
       return Future.succeededFuture(stream);
     }

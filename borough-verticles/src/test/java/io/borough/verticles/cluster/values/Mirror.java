@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.borough.AddedParameter;
 import io.borough.Internal;
+import io.borough.Listing;
 import io.borough.MethodName;
 import io.borough.ServiceActor;
 import io.borough.Shared;
@@ -270,7 +271,7 @@ interface Mirror {
 
     private static <T> ReadStream<T> streamOf(List<T> items) {
       Subscribers<T> readers = new Subscribers<>();
-      ReadStream<T> stream = readers.add(items, items.size() + 1);
+      ReadStream<T> stream = readers.add(new Listing<>(items, false), items.size() + 1);
       readers.end();
       return stream;
     }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import io.borough.Listing;
 import io.borough.ServiceActor;
 import io.borough.Subscribers;
 import io.borough.codec.Codec;
@@ -107,7 +108,7 @@ public class RoundTripsTest {
     @Override
     public Future<ReadStream<T>> items(List<T> values) {
       Subscribers<T> readers = new Subscribers<>();
-      ReadStream<T> items = readers.add(values, values.size() + 1);
+      ReadStream<T> items = readers.add(new Listing<>(values, false), values.size() + 1);
       readers.end();
       return Future.succeededFuture(items);
     }

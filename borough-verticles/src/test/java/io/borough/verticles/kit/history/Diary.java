@@ -1,5 +1,6 @@
 package io.borough.verticles.kit.history;
 
+import io.borough.Listing;
 import io.borough.ReadTurn;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
@@ -51,7 +52,7 @@ public interface Diary {
     @Override
     public Future<ReadStream<Page>> after(long number) {
       return state().list(new ScanOptions().setGt(Codec.int64().encode(number)).setLimit(PART))
-          .map(missed -> readers.add(missed.stream().map(each -> PAGE.decode(each.value())).toList(), PART));
+          .map(missed -> readers.add(Listing.map(missed, each -> PAGE.decode(each.value())), PART));
     }
   }
 }

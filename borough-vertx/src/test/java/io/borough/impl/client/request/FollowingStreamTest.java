@@ -3,6 +3,7 @@ package io.borough.impl.client.request;
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.Listing;
 import io.borough.Subscribers;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -350,7 +351,7 @@ class FollowingStreamTest {
       Subscribers<Long> readers = new Subscribers<>(10); // bytes, of which each number takes more
       List<Long> all = new ArrayList<>(List.of(1L));
       follow(after -> {
-        ReadStream<Long> next = readers.add(List.copyOf(all.subList(after.intValue(), all.size())), 100);
+        ReadStream<Long> next = readers.add(new Listing<>(all.subList(after.intValue(), all.size()), false), 100);
         all.add(all.size() + 1L);
         readers.publish(all.get(all.size() - 1));
         return Future.succeededFuture(next);
