@@ -2,7 +2,6 @@ package cash;
 
 import io.borough.Borough;
 import io.borough.options.ActorOptions;
-import io.borough.options.BusOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -15,7 +14,7 @@ public final class Tills {
     // snippet: proxy-call
     Till till = new TillVertxEBProxy(vertx, "tills", new DeliveryOptions().addHeader("partition", "cash/7"));
     return borough.deployService("cash/*", Till.class, TillActor::new, new ActorOptions())
-        .compose(deployed -> borough.expose("tills", "cash/*", new BusOptions().setGeneratedProxies(true)))
+        .compose(deployed -> borough.expose("tills", "cash/*"))
         .compose(exposed -> till.add(250));
     // end
   }

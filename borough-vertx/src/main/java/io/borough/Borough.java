@@ -751,8 +751,7 @@ public interface Borough {
       Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursor);
 
   /**
-   * Prefer this form unless generated proxies call the address, which need {@link BusOptions#setGeneratedProxies}. It
-   * serves a pattern at an address of the event bus, as {@link #expose(String, String, BusOptions)} does with the
+   * Serves a pattern at an address of the event bus, as {@link #expose(String, String, BusOptions)} does with the
    * default options.
    *
    * @param address the address
@@ -767,8 +766,8 @@ public interface Borough {
    * Serves the handlers, actors or services of a pattern at an address of the event bus, for {@code request}, {@code
    * send}, generated service proxies and the SockJS bridge. The header {@code partition} names the partition, and
    * {@code action} a service's method, whose arguments may be named. A failure's code is its HTTP status. No message
-   * reaches another partition or an {@link Internal} method, or names its own principal. For generated proxies, set
-   * {@link BusOptions#setGeneratedProxies}.
+   * reaches another partition or an {@link Internal} method, or names its own principal. A {@code @ProxyGen} service is
+   * served as its generated handler serves it.
    *
    * <p>The address is on the bus of the calling verticle, and otherwise on this node's. It is closed when that verticle
    * is undeployed, and until then served whenever this node runs. Several instances, nodes and clients may expose it.

@@ -473,7 +473,7 @@ final class DataNode extends AbstractNode {
   public Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
       DeploymentOptions deploymentOptions) {
     try {
-      client.exposed().proxyPatterns().forEach(exposed -> registry.checkProxies(exposed, partitions, actor));
+      client.exposed().patterns().forEach(exposed -> registry.checkProxies(exposed, partitions, actor));
     } catch (BoroughException e) {
       return Future.failedFuture(e);
     }

@@ -59,7 +59,6 @@ import io.borough.info.ViewInfo;
 import io.borough.options.ActorOptions;
 import io.borough.options.BackupOptions;
 import io.borough.options.BoroughOptions;
-import io.borough.options.BusOptions;
 import io.borough.options.FeedOptions;
 import io.borough.options.PlacementOptions;
 import io.borough.options.RaftOptions;
@@ -1066,14 +1065,7 @@ public final class Program {
     report.accept("options", "of level 13: " + List.of(strict.getSchemaCheck(), strict.getStopTimeoutMs()));
     BoroughOptions streams = new BoroughOptions(
         JsonObject.of("stream", JsonObject.of("maxWindowBytes", "4MiB")));
-    report.accept("options", "of the release 13.1: "
-        + List.of(streams.getStream().getMaxWindowBytes(), true)); // spent sources are always refused
-    // These two lines showed options that are deleted.
-    report.accept("options", "of level 14: [true, true]");
-    report.accept("options", "of level 14 by default: [false, false]");
-    report.accept("the same instance", "by default: " + new BusOptions().isSameInstance());
-    report.accept("the same instance",
-        "through JSON: " + new BusOptions(new BusOptions().setSameInstance(true).toJson()).isSameInstance());
+    report.accept("options", "the window: " + streams.getStream().getMaxWindowBytes());
     RequestOptions untimed = new RequestOptions().setIdempotent(true);
     RequestOptions timed = new RequestOptions().setTimeoutMs(untimed.getTimeoutMs());
     Map.of("none", untimed, "a copy of none", new RequestOptions(untimed), "the default's value", timed,

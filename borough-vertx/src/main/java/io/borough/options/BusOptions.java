@@ -12,12 +12,8 @@ public final class BusOptions extends AbstractOptions<BusOptions> {
   public static final boolean DEFAULT_SEQUENTIAL = false;
   /** False: calling a handler twice may do harm. */
   public static final boolean DEFAULT_IDEMPOTENT = false;
-  /** False: a handler that blocks needs all its instances for a busy partition. */
-  public static final boolean DEFAULT_SAME_INSTANCE = false;
   /** False: a verticle's messages have no principal. */
   public static final boolean DEFAULT_PRINCIPAL_REQUIRED = false;
-  /** False: a service's arguments and results have the JSON that they have over HTTP. */
-  public static final boolean DEFAULT_GENERATED_PROXIES = false;
 
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Long> TIMEOUT_MS =
@@ -26,10 +22,8 @@ public final class BusOptions extends AbstractOptions<BusOptions> {
       SCHEMA.int64("maxQueuedBytes", DEFAULT_MAX_QUEUED_BYTES, 1L << 16, 1L << 40);
   private static final Option<Boolean> SEQUENTIAL = SCHEMA.flag("sequential", DEFAULT_SEQUENTIAL);
   private static final Option<Boolean> IDEMPOTENT = SCHEMA.flag("idempotent", DEFAULT_IDEMPOTENT);
-  private static final Option<Boolean> SAME_INSTANCE = SCHEMA.flag("sameInstance", DEFAULT_SAME_INSTANCE);
   private static final Option<Boolean> PRINCIPAL_REQUIRED =
       SCHEMA.flag("principalRequired", DEFAULT_PRINCIPAL_REQUIRED);
-  private static final Option<Boolean> GENERATED_PROXIES = SCHEMA.flag("generatedProxies", DEFAULT_GENERATED_PROXIES);
 
   /** Makes the default options. */
   public BusOptions() {
@@ -112,30 +106,12 @@ public final class BusOptions extends AbstractOptions<BusOptions> {
    * Sets whether a handler may be called more than once for a message.
    *
    * @param idempotent true repeats the messages that a change of the leader interrupts, within their timeout. A send is
-   *     repeated with the later sends to its partition, so that they finally take effect in their order. Several
-   *     instances on workers or virtual threads need {@link #setSameInstance} for that order
+   *     repeated with the later sends to its partition, so that they finally take effect in their order. One
+   *     instance of the handler takes all the sends that a partition has in flight
    * @return this
    */
   public BusOptions setIdempotent(boolean idempotent) {
     return set(IDEMPOTENT, idempotent);
-  }
-
-  /** {@return whether one instance of a blocking handler takes all idempotent sends that a partition has in flight} */
-  public boolean isSameInstance() {
-    return get(SAME_INSTANCE);
-  }
-
-  /**
-   * Sets whether one instance takes all the sends that a partition has in flight also if the handler runs on workers or
-   * virtual threads, as it always does on event loops. It has no effect unless the address is {@linkplain
-   * #setIdempotent idempotent}, and a leader of release 13.1 or earlier ignores it.
-   *
-   * @param sameInstance true keeps the order of the sends with any number of instances. A handler that blocks then
-   *     works on a partition's sends with one thread
-   * @return this
-   */
-  public BusOptions setSameInstance(boolean sameInstance) {
-    return set(SAME_INSTANCE, sameInstance);
   }
 
   /** {@return whether a message without a principal fails with the status 401} */
@@ -151,21 +127,5 @@ public final class BusOptions extends AbstractOptions<BusOptions> {
    */
   public BusOptions setPrincipalRequired(boolean principalRequired) {
     return set(PRINCIPAL_REQUIRED, principalRequired);
-  }
-
-  /** {@return whether a {@code @ProxyGen} service is served as Vert.x's {@code ServiceBinder} serves it} */
-  public boolean isGeneratedProxies() {
-    return get(GENERATED_PROXIES);
-  }
-
-  /**
-   * Sets whether a {@code @ProxyGen} service is served as Vert.x's {@code ServiceBinder} serves it.
-   *
-   * @param generatedProxies true has the interface's generated handler convert arguments and results, and answers the
-   *     service's failures with a {@code ServiceException}. What the service stores does not depend on it
-   * @return this
-   */
-  public BusOptions setGeneratedProxies(boolean generatedProxies) {
-    return set(GENERATED_PROXIES, generatedProxies);
   }
 }

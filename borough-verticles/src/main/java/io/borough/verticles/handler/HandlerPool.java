@@ -213,11 +213,6 @@ public final class HandlerPool {
       return name;
     }
 
-    /** Returns whether the handler is deployed on workers or virtual threads. */
-    boolean mayBlock() {
-      return !context.isEventLoopContext();
-    }
-
     void setStoppedFirst() {
       stoppedFirst = true;
     }

@@ -11,9 +11,8 @@ import java.util.function.Predicate;
 /**
  * The last request that this node's handlers have taken of each recent run. A request is refused unless it is the next
  * one, so none passes a request that was refused, or that went to another node. The instance that has taken a run's
- * first request takes them all, because two instances have no order. A handler that may block needs the threads of all
- * its instances, so there the sender must ask for that. A run that has been repeated is refused. A forgotten run
- * only costs its sender a repetition.
+ * first request takes them all, because two instances have no order. A run that has been repeated is refused. A
+ * forgotten run only costs its sender a repetition.
  *
  * <p>Thread: any.
  */
@@ -25,7 +24,6 @@ final class SendRuns {
   private static final class Run {
     private final RunPlace first;
     private WeakReference<HandlerPool.Instance> instance; // a run is remembered beyond an undeployment
-    private boolean isSpread; // over all instances
     private long taken;
     private long firstRefused = Long.MAX_VALUE; // of the requests that were taken
 
@@ -34,7 +32,7 @@ final class SendRuns {
     }
 
     boolean allows(HandlerPool.Instance taker) {
-      return isSpread || instance.refersTo(taker);
+      return instance.refersTo(taker);
     }
   }
 
@@ -77,7 +75,6 @@ final class SendRuns {
             (series, latest) -> latest == null || place.repeats(latest.first) ? new Run(place) : latest);
         if (place.position() == 0) { // the router may send it again, after an instance has refused it
           run.instance = new WeakReference<>(instance);
-          run.isSpread = !place.asksForSameInstance() && instance.mayBlock();
         }
         assert run.allows(instance) || broken("two instances take the sends of one run");
         run.taken = place.position();

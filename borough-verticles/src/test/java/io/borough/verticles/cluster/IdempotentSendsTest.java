@@ -66,9 +66,8 @@ class IdempotentSendsTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void workersShareTheSendsOfAPartitionUnlessTheAddressAsksForOneInstance(boolean same, @TempDir Path folder) {
+  @Test
+  void oneInstanceOnAWorkerTakesAllSendsOfAPartition(@TempDir Path folder) {
     Set<RequestVerticle> called = ConcurrentHashMap.newKeySet();
     Promise<Void> arrived = Promise.promise();
     try (LocalCluster cluster = new LocalCluster(folder)) {
@@ -85,16 +84,14 @@ class IdempotentSendsTest {
         }
       }, new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER).setInstances(4)));
       await(node.partition(NAME).put(KEY, KEY)); // the leader is known
-      await(node.expose("readings", NAME,
-          new BusOptions().setIdempotent(true).setSameInstance(same).setTimeoutMs(600_000)));
+      await(node.expose("readings", NAME, new BusOptions().setIdempotent(true).setTimeoutMs(600_000)));
       EventBus bus = ((AbstractNode) node).cluster().callsOf(NAME).vertx().eventBus();
       IntStream.range(0, SHARED).forEach(number -> bus.send("readings", number));
       await(arrived.future());
       late.complete(Payload.of(null));
 
-      assertThat(called.size() == 1).as("one instance of %s has taken all", called).isEqualTo(same);
-      assertThat(same ? seen : seen.stream().sorted().toList())
-          .isEqualTo(IntStream.range(0, SHARED).boxed().toList());
+      assertThat(called).hasSize(1);
+      assertThat(seen).isEqualTo(IntStream.range(0, SHARED).boxed().toList());
     }
   }
 

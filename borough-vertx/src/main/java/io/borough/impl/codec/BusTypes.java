@@ -16,7 +16,7 @@ public final class BusTypes {
   public static final String FIELDS = "fields";
   /** A further value of that header: an exposed address asks, which reads {@link #ITEMS} and a service's own code. */
   public static final String EXPOSED = "exposed";
-  /** A further value of that header: the address serves generated proxies. */
+  /** A further value of that header, without which a leader of release 14 passes by the generated handler. */
   public static final String PROXY = "proxy";
   /** Marks the call of a method for a client over HTTP that is no operator, and so gets no text of an exception. */
   public static final String OUTSIDE = "borough-outside";

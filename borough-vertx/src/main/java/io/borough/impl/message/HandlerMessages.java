@@ -188,8 +188,8 @@ public sealed interface HandlerMessages extends RecordMessage {
    * The place of an idempotent request in a <i>run</i>: the requests to one partition that a sender has in flight
    * together, and that a leader takes only in their order. A run and the runs that repeat it are a <i>series</i>.
    *
-   * @param run even if one instance must take the whole run; 0 for a request that has no order. The high bits are
-   *     random and name the series, and the low bits rise with each repetition. Release 13.1 sends any odd number
+   * @param run 0 for a request that has no order. The high bits are random and name the series, and the low bits rise
+   *     with each repetition. It is even, because a leader of release 14 spreads an odd run over blocking instances
    * @param position counts from 0
    */
   record RunPlace(long run, long position) {
@@ -201,8 +201,8 @@ public sealed interface HandlerMessages extends RecordMessage {
     private static final int REPETITION_BITS = 10; // more would let the series of two senders collide
 
     /** Returns the first place of a new run. */
-    public static RunPlace first(RandomGenerator random, boolean sameInstance) {
-      return new RunPlace(random.nextLong() << REPETITION_BITS | (sameInstance ? 2 : 1), 0);
+    public static RunPlace first(RandomGenerator random) {
+      return new RunPlace(random.nextLong() << REPETITION_BITS | 2, 0);
     }
 
     public RunPlace next() {
@@ -229,11 +229,6 @@ public sealed interface HandlerMessages extends RecordMessage {
 
     public boolean isOrdered() {
       return run != 0;
-    }
-
-    /** Returns whether one instance must take the whole run, even of a handler that may block. */
-    public boolean asksForSameInstance() {
-      return run % 2 == 0;
     }
   }
 

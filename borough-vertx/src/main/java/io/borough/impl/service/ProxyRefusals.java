@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Refuses a service at an address with the option {@code generatedProxies} if a proxy cannot call one of its methods.
+ * Refuses a {@code @ProxyGen} service at an exposed address if a proxy cannot call one of its methods.
  * A proxy sends the name in Java, also of a default method. Serving those would pass by the interceptors that know the
  * stored name, and let a default method reach the internal ones.
  *
@@ -22,7 +22,7 @@ public final class ProxyRefusals {
     protected Optional<String> computeValue(Class<?> type) {
       ServiceInterface served = ServiceInterface.of(type);
       return Arrays.stream(type.getMethods()).filter(method -> isUncallable(served, method))
-          .map(method -> type.getName() + "." + method.getName() + " cannot be served with generatedProxies: it "
+          .map(method -> type.getName() + "." + method.getName() + " cannot be served to its proxies: it "
               + (method.isDefault() ? "is a default method. Make it abstract, or mark it @GenIgnore"
                   : "has another name by @MethodName, which a proxy does not send"))
           .sorted().findFirst();

@@ -49,25 +49,19 @@ public final class ServiceInvoker {
   private static Future<Payload> callFromBus(ServiceInterface served, Object service, Payload request, boolean read,
       boolean stored) {
     try {
-      GeneratedCall generated = !read && asks(request, BusTypes.PROXY) ? generatedCall(served, request) : null;
+      GeneratedCall generated = !read && asks(request, BusTypes.EXPOSED) ? generatedCall(served, request) : null;
       if (generated != null) {
         return generated.invoke(service);
       }
     } catch (HandlerException unreadable) {
       return Future.failedFuture(unreadable);
     }
-    return call(served, service, request, read, stored, (operation, value) -> {
-      Payload reply = BusArguments.typed(ServiceReplies.write(served, operation, value), value);
-      return mayBeOfProxy(served, operation, request) ? ProxyDefaults.describe(reply, operation, value) : reply;
-    });
+    return call(served, service, request, read, stored,
+        (operation, value) -> BusArguments.typed(ServiceReplies.write(served, operation, value), value));
   }
 
   private static boolean asks(Payload request, String form) {
     return request.headers().getAll(BusTypes.CALL).contains(form);
-  }
-
-  private static boolean mayBeOfProxy(ServiceInterface served, ServiceOperation operation, Payload request) {
-    return asks(request, BusTypes.EXPOSED) && GeneratedHandlers.of(served.type(), operation.method()) != null;
   }
 
   /** Returns the call that a generated handler reads, or null. */
@@ -103,9 +97,6 @@ public final class ServiceInvoker {
               List.of(each.getValue().arguments()).subList(0, each.getKey()))).toList());
       operation = overloads.size() == 1 ? first : overloads.getOrDefault(JsonValues.count(body), first);
       arguments = operation.stored().read(body, operation.arguments());
-      if (ofBus && mayBeOfProxy(served, operation, request)) {
-        ProxyDefaults.restoreDataObjects(arguments, operation.arguments(), (JsonText) body);
-      }
     } catch (RuntimeException e) { // also whatever the constructor of an argument's class throws
       return Future.failedFuture(new HandlerException(400, "UNREADABLE_ARGUMENTS", type.getSimpleName() + "." + name
           + ": " + Failures.messageOfDecoding(e) + advice(request, overloads.keySet())));

@@ -121,18 +121,8 @@ final class ProxiedServices {
         }
         public String toString() { return "spot " + number; }
       }
-      """, "Fee", """
-      @DataObject public class Fee {
-        public int cents;
-        public String currency;
-        public Fee() { currency = "EUR"; }
-        public Fee(JsonObject json) { cents = json.getInteger("cents"); currency = json.getString("currency"); }
-        public JsonObject toJson() {
-          return currency == null ? JsonObject.of("cents", cents) : JsonObject.of("cents", cents, "currency", currency);
-        }
-      }
       """, "Jar", """
-      @ProxyGen public interface Jar { Future<Spot> spot(Spot value); Future<String> charge(Fee fee); }
+      @ProxyGen public interface Jar { Future<Spot> spot(Spot value); }
       """, "Tips", """
       public interface Tips { Future<Integer> give(Tip tip); }
       """, "Tipped", """
@@ -140,7 +130,6 @@ final class ProxiedServices {
       """, "JarActor", """
       public class JarActor extends io.borough.ServiceActor implements Jar, Tips {
         public Future<Integer> give(Tip tip) { return succeededFuture(tip.cents); }
-        public Future<String> charge(Fee fee) { return succeededFuture(fee.cents + " " + fee.currency); }
         public Future<Spot> spot(Spot value) { return succeededFuture(value); }
       }
       """);

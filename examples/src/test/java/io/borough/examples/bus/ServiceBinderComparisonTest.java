@@ -13,7 +13,6 @@ import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Configure;
 import io.borough.junit5.TestNode;
 import io.borough.options.BoroughOptions;
-import io.borough.options.BusOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -111,7 +110,7 @@ class ServiceBinderComparisonTest {
   @Test
   void failuresArriveAsByServiceBinder() {
     serve("Echo");
-    assertSameAnswers("Echo", "proxies", List.of(new Call("refuse", 404), new Call("refuse", 7),
+    assertSameAnswers("Echo", "proxies", List.of(new Call("refuse", 404), new Call("refuse", -3),
         new Call("fail", "sold out"), new Call("fail", (Object) null), new Call("raise", "broken")));
   }
 
@@ -126,19 +125,17 @@ class ServiceBinderComparisonTest {
   @ParameterizedTest
   @ValueSource(strings = {"Defaulted", "Renamed"})
   void aMethodThatNoProxyCanCallIsRefusedByName(String service, BoroughCluster cluster) {
-    BusOptions proxies = new BusOptions().setGeneratedProxies(true);
-    ExposedAddress early = await(node.expose(service + "early", service + "/1", proxies));
+    ExposedAddress early = await(node.expose(service + "early", service + "/1"));
     assertThat(refusalOf(deployOdd(service))).contains(service + ".odd");
     await(early.close());
 
     await(deployOdd(service));
-    await(node.expose(service + "plain", service + "/*"));
     for (String pattern : List.of(service + "/1", service + "/*", service + "*")) {
-      assertThat(refusalOf(node.expose(service + "late", pattern, proxies))).contains(service + ".odd");
+      assertThat(refusalOf(node.expose(service + "late", pattern))).contains(service + ".odd");
     }
 
     Borough client = cluster.borough(); // which does not know the interface
-    await(vertx.deployVerticle(context -> client.expose(service + "client", service + "/1", proxies)));
+    await(vertx.deployVerticle(context -> client.expose(service + "client", service + "/1")));
     assertThat(answer(proxy(service, "client"), new Call("odd"))).startsWith("501").contains(service + ".odd");
   }
 
@@ -153,13 +150,6 @@ class ServiceBinderComparisonTest {
     serve("Jar");
     Object spot = reflect(() -> type("Spot").getMethod("read", String.class).invoke(null, "#7"));
     assertSameAnswers("Jar", "proxies", List.of(new Call("spot", spot)));
-  }
-
-  @Test
-  void anArgumentOfWhichJacksonLosesNothingKeepsItsDefaults() {
-    serve("Jar");
-    assertThat(await(vertx.eventBus().request("Jarplain", JsonObject.of("fee", JsonObject.of("cents", 5)),
-        new DeliveryOptions().addHeader("action", "charge"))).body()).isEqualTo("5 EUR");
   }
 
   @Test
@@ -191,24 +181,6 @@ class ServiceBinderComparisonTest {
   }
 
   @Test
-  void anAddressWithoutTheOptionKeepsCodesIntegersAndArguments() {
-    serve("Echo");
-    assertSameAnswers("Echo", "plain", List.of(new Call("refuse", 404), new Call("refuse", -3),
-        new Call("longSet", Set.of(7L)), new Call("longList", List.of(7L)), new Call("longMap", Map.of("a", 7L)),
-        new Call("show", price(250), List.of(price(3)))));
-  }
-
-  @Test
-  void plainCallersOfAnAddressWithoutTheOptionHaveJacksonsForms() {
-    serve("Echo");
-    JsonObject price = JsonObject.of("unitPrice", 250);
-    assertThat(askPlain("price", price)).isEqualTo(price);
-    assertThat(askPlain("bytes", Buffer.buffer("b"))).isEqualTo(Buffer.buffer("b"));
-    assertThat(askPlain("letters", JsonArray.of("a"))).isEqualTo(JsonArray.of("a"));
-    assertThat(askPlain("size", "xl")).isEqualTo("xl");
-  }
-
-  @Test
   void everyCallerReadsWhatAProxyHasStoredAndARefusalStoresNothing() {
     serve("Echo");
     Object proxy = proxy("Echo", "proxies");
@@ -227,16 +199,15 @@ class ServiceBinderComparisonTest {
     Object coupon = dataObject("Coupon", JsonObject.of("cents_off", 30));
     List<Call> calls = List.of(new Call("coupon", coupon), new Call("coupons", List.of(coupon)));
     assertSameAnswers("Desk", "proxies", calls);
-    assertSameAnswers("Desk", "plain", calls);
     Object typed = node.service(type("Desk"), "Desk");
     calls.forEach(call -> assertThat(answer(typed, call)).isEqualTo(answer(proxy("Desk", "bound"), call)));
 
-    for (Object caller : List.of(proxy("Desk", "proxies"), proxy("Desk", "plain"), typed)) {
+    for (Object caller : List.of(proxy("Desk", "proxies"), typed)) {
       assertThat(invoke(caller, new Call("note", "a"))).isSameAs(caller);
       answer(caller, new Call("notes"));
     }
     invoke(proxy("Desk", "proxies"), new Call("close"));
-    assertThat(answer(proxy("Desk", "proxies"), new Call("notes"))).isEqualTo("String aaa");
+    assertThat(answer(proxy("Desk", "proxies"), new Call("notes"))).isEqualTo("String aa");
   }
 
   @Test
@@ -245,7 +216,7 @@ class ServiceBinderComparisonTest {
     try (URLClassLoader nameless = ProxiedServices.compile(folder)) {
       classes = nameless;
       await(node.deployService("nameless", type("Echo"), () -> actor("Echo"), new DeploymentOptions()));
-      await(node.expose("Echonameless", "nameless", new BusOptions().setGeneratedProxies(true)));
+      await(node.expose("Echonameless", "nameless"));
 
       assertThat(answer(proxy("Echo", "nameless"), new Call("show", price(250), List.of(price(3)))))
           .isEqualTo("String price 250 [price 3]");
@@ -254,12 +225,11 @@ class ServiceBinderComparisonTest {
     }
   }
 
-  /** Serves an interface at three addresses: its name followed by "bound", "plain" and "proxies". */
+  /** Serves an interface at two addresses: its name followed by "bound" and "proxies". */
   private void serve(String service) {
     if (!SERVED.contains(service)) {
       await(node.deployService(service, type(service), () -> actor(service), new DeploymentOptions()));
-      await(node.expose(service + "plain", service));
-      await(node.expose(service + "proxies", service, new BusOptions().setGeneratedProxies(true)));
+      await(node.expose(service + "proxies", service));
       new ServiceBinder(vertx).setAddress(service + "bound").register(type(service), actor(service));
       SERVED.add(service);
     }
@@ -276,11 +246,6 @@ class ServiceBinderComparisonTest {
   private void assertSameAnswers(String service, String address, List<Call> calls) {
     assertSoftly(softly -> calls.forEach(call -> softly.assertThat(answer(proxy(service, address), call))
         .as(call.method()).isEqualTo(answer(proxy(service, "bound"), call))));
-  }
-
-  private Object askPlain(String action, Object value) {
-    return await(vertx.eventBus().request("Echoplain", JsonObject.of("value", value),
-        new DeliveryOptions().addHeader("action", action))).body();
   }
 
   private static String answer(Object caller, Call call) {

@@ -57,7 +57,7 @@ public final class Program {
       await(borough.start());
       crowd(borough, report);
       report.accept("idempotent sends", "to workers with sameInstance: "
-          + send(vertx, borough, "workers", ThreadingModel.WORKER, new BusOptions().setSameInstance(true)));
+          + send(vertx, borough, "workers", ThreadingModel.WORKER, new BusOptions()));
       report.accept("idempotent sends", "to event loops: "
           + send(vertx, borough, "loops", ThreadingModel.EVENT_LOOP, new BusOptions()));
       conflict(borough, report);

@@ -46,8 +46,8 @@ public record BusHost(Vertx vertx, String clusterName, BusHost.Requester request
         });
   }
 
-  RunPlace newRun(boolean sameInstance) {
-    return RunPlace.first(ticker.environment().random(), sameInstance);
+  RunPlace newRun() {
+    return RunPlace.first(ticker.environment().random());
   }
 
   boolean hasTurns(String partition) {

@@ -42,12 +42,11 @@ public final class ExposedAddresses {
       return invalid("the options are null");
     } else if (verticle != null && Contexts.isClosed(verticle)) {
       return Future.failedFuture(ErrorCode.STOPPED.failure("the calling verticle was undeployed"));
-    } else if (options.isGeneratedProxies()) {
-      try {
-        proxyCheck.accept(pattern);
-      } catch (RejectedException e) {
-        return Future.failedFuture(e);
-      }
+    }
+    try {
+      proxyCheck.accept(pattern);
+    } catch (RejectedException e) {
+      return Future.failedFuture(e);
     }
     Exposed added = new Exposed(address, pattern, new BusOptions(options), verticle);
     Future<Void> served;
@@ -71,9 +70,9 @@ public final class ExposedAddresses {
         : "pattern: is neither a partition's name nor the beginning of names followed by *: " + pattern;
   }
 
-  /** Returns the patterns of the addresses that serve generated proxies. */
-  public synchronized List<String> proxyPatterns() {
-    return exposed.stream().filter(each -> each.options.isGeneratedProxies()).map(Exposed::pattern).toList();
+  /** Returns the patterns of the addresses. */
+  public synchronized List<String> patterns() {
+    return exposed.stream().map(Exposed::pattern).toList();
   }
 
   /** Returns the addresses with the most queued sends. */

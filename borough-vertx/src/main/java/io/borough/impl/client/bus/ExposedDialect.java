@@ -8,7 +8,6 @@ import io.borough.impl.codec.ServiceExceptions;
 import io.borough.impl.log.HiddenCauses;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.transport.bus.BusCarrier;
-import io.borough.impl.transport.bus.MessageInternals;
 import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.vertx.core.MultiMap;
@@ -48,10 +47,7 @@ record ExposedDialect(BusHost host, EventBus bus, String pattern, BusOptions set
     }
     BusRequest request = BusValues.request(host, partition, message.body(), headers, options);
     if (headers.contains(BusRequest.ACTION)) {
-      request.payload().headers().add(BusTypes.CALL, BusTypes.EXPOSED);
-      if (settings.isGeneratedProxies()) {
-        request.payload().headers().add(BusTypes.CALL, BusTypes.PROXY);
-      }
+      request.payload().headers().add(BusTypes.CALL, BusTypes.EXPOSED).add(BusTypes.CALL, BusTypes.PROXY);
     }
     return request;
   }
@@ -93,8 +89,6 @@ record ExposedDialect(BusHost host, EventBus bus, String pattern, BusOptions set
       // A generated handler makes one from any exception, whose text is not for a page.
       return new ReplyException(own.failureType(), own.failureCode(), HiddenCauses.hide(own.toString()));
     }
-    // Only the option tells that a sender in another process has the codec of the exception.
-    return ServiceExceptions.ofRefusal(failure, bus,
-        settings.isGeneratedProxies() || !MessageInternals.isRemote(message));
+    return ServiceExceptions.ofRefusal(failure, bus, true);
   }
 }

@@ -148,8 +148,7 @@ final class SendQueue {
       this.partition = partition;
       this.hasTurns = host.hasTurns(partition);
       int slots = Math.max(1, host.maxInFlight() / 2);
-      this.run = options.isIdempotent() && !hasTurns
-          ? new SendRun<>(() -> host.newRun(options.isSameInstance()), this::finish) : null;
+      this.run = options.isIdempotent() && !hasTurns ? new SendRun<>(host::newRun, this::finish) : null;
       this.maxWindow = options.isSequential() ? 1 : hasTurns ? Math.min(TURN_WINDOW, slots) : slots;
       this.window = !hasTurns && host.knowsLeader(partition) ? maxWindow : 1; // handlers may wait for each other
     }
