@@ -5,6 +5,7 @@ import io.borough.impl.spi.TableWalks;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -33,8 +34,9 @@ import java.util.function.Consumer;
  * left rows, the step converts nothing more, so walks and values keep their order.
  *
  * <p>Fields and local variables do not outlast a step, and code outside of an action runs in every step. So keep sums
- * in values, and do what must happen once when a walk has completed with true. The test kit's strict mode checks that,
- * and so does {@link io.borough.options.ActorOptions#setRehearseMigrations}.
+ * in values, and do what must happen once when a walk has completed with true. Borough rehearses each step that
+ * leaves rows, and fails it if the result depends on where it ends. A rehearsal is discarded, and its walks complete
+ * with true early, so leave effects outside of the turn to messages, tasks and {@link Turn#onCommit}.
  *
  * <p>Thread: the actor's context, until the step ends.
  */
@@ -167,7 +169,7 @@ public final class Migration {
     if (hasLeftRows) {
       return ((TableWalks) turn).postponeRows(table.declared.key(), after).map(false);
     }
-    return ((TableWalks) turn).nextRows(table.declared.key(), after).map(rows -> {
+    return ((TableWalks) turn).nextRows(table.declared.key(), after, Arrays.asList(action, actor)).map(rows -> {
       for (Entry entry : rows.entries()) {
         Page.Row<K, V> row = table.row(entry);
         actor.conversion = new RowConversion(turn, table.declared, entry);

@@ -49,7 +49,6 @@ public final class ActorOptions extends DeploymentOptions {
   private int maxTasks = DEFAULT_MAX_TASKS;
   private int version;
   private boolean concurrentWhenBlocked;
-  private boolean rehearseMigrations;
 
   /** Makes the default options. */
   public ActorOptions() {}
@@ -72,7 +71,6 @@ public final class ActorOptions extends DeploymentOptions {
       maxTasks = actors.maxTasks;
       version = actors.version;
       concurrentWhenBlocked = actors.concurrentWhenBlocked;
-      rehearseMigrations = actors.rehearseMigrations;
     }
   }
 
@@ -249,24 +247,6 @@ public final class ActorOptions extends DeploymentOptions {
    */
   public ActorOptions setConcurrentWhenBlocked(boolean concurrent) {
     concurrentWhenBlocked = concurrent;
-    return this;
-  }
-
-  /** {@return whether the steps of migrations are rehearsed; false unless it is set} */
-  public boolean isRehearseMigrations() {
-    return rehearseMigrations;
-  }
-
-  /**
-   * Sets whether a step of a migration that leaves rows is rehearsed, and fails if the migration's result depends on
-   * the number of steps. A message or task that the last step supersedes, such as a running total, then begins once.
-   *
-   * @param rehearse true only if {@code migrateState} has <b>no effect outside of its turn</b>, because a rehearsal is
-   *     told too early that a table has ended
-   * @return this
-   */
-  public ActorOptions setRehearseMigrations(boolean rehearse) {
-    rehearseMigrations = rehearse;
     return this;
   }
 

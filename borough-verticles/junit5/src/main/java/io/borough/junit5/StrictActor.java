@@ -78,7 +78,7 @@ final class StrictActor extends PartitionActor {
   protected Future<Boolean> migrateState(Migration migration) {
     ReadableData data = (ReadableData) migration.turn();
     if (mode.checks(data.partition())) {
-      ((StepRows) data.origin()).beStrict();
+      ((StepRows) data.origin()).useFewRows();
     }
     return kept.load(data,
         actor -> ActorCalls.migrate(actor, migration.turn(), migration.from(), ActorCalls.progressOf(migration)));

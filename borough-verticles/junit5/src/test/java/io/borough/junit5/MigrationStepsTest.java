@@ -29,8 +29,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -52,7 +50,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Migrations of more rows than one step has. Each order is 1 before its migration. */
 @NodeTest
@@ -61,6 +59,7 @@ class MigrationStepsTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Map<String, Code> MIGRATIONS = new ConcurrentHashMap<>();
   private static final Queue<String> RECEIVED = new ConcurrentLinkedQueue<>();
+  private static final Queue<String> ARCHIVED = new ConcurrentLinkedQueue<>();
   private static final Promise<Payload> NEVER = Promise.promise();
 
   private final BoroughCluster cluster;
@@ -122,11 +121,13 @@ class MigrationStepsTest {
       turn.onCommit(revision -> RECEIVED.add(turn.sender()));
       return Future.succeededFuture();
     });
+    node.turns("archive", turn -> {
+      String total = turn.payload().body();
+      turn.onCommit(revision -> ARCHIVED.add(total));
+      return Future.succeededFuture();
+    });
     return Future.all(
         node.deployActor("shop/*", Shop::new, new ActorOptions().setVersion(1).setMaxTasks(1_500).setMaxOutbox(1_500)),
-        node.deployActor("rehearsed/*", Shop::new, new ActorOptions().setVersion(1).setRehearseMigrations(true)),
-        node.deployActor("stalled/*", Shop::new,
-            new ActorOptions().setVersion(1).setRehearseMigrations(true).setTurnTimeoutMs(1_000)),
         node.deployActor("small/*", Shop::new, new ActorOptions().setVersion(1).setMaxTasks(2)),
         node.deployActor("hasty/*", Shop::new, new ActorOptions().setVersion(1).setTurnTimeoutMs(1_000)));
   }
@@ -175,57 +176,126 @@ class MigrationStepsTest {
   @Test
   void walksSideBySideMustNotWriteAheadOfEachOther() {
     for (int orders : new int[] {1_001, 3_001}) {
-      assertRefused(orders, ":orders/draft a",
+      assertFails(orders, ":orders/draft a",
           (step, shop) -> Future.all(shop.toCents(step), shop.acceptDrafts(step)).map(MigrationStepsTest::allEnded));
     }
   }
 
   @Test
   void anActionMustNotWriteAheadOfItsWalk() {
-    assertRefused(3_001, ":orders/", (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
+    assertFails(3_001, ":orders/", (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
       shop.orders.delete("03000");
       shop.total.update(was -> was + euros);
     }));
-    assertRefused(1_001, ":orders/", (step, shop) -> step.forEachRow(shop.orders,
+    assertFails(1_001, ":orders/", (step, shop) -> step.forEachRow(shop.orders,
         (id, euros) -> step.turn().put(Buffer.buffer(":orders/new " + id), Codec.int64().encode(100 * euros))
             .delete(Buffer.buffer(":orders/" + id))));
   }
 
   @Test
   void codeThatEveryStepRepeatsMustNotChangeTheResult() {
-    assertRefused(1_001, ":total", (step, shop) -> {
+    assertFails(1_001, ":total", (step, shop) -> {
       shop.total.update(was -> was + 1);
       return shop.toCents(step);
     });
-    assertRefused(1_001, ":drafts/", (step, shop) -> {
+    assertFails(1_001, ":drafts/", (step, shop) -> {
       shop.drafts.clear();
       return step.forEachRow(shop.orders, shop.drafts::put);
     });
-    assertRefused(3_001, ":orders/",
+    assertFails(3_001, ":orders/",
         (step, shop) -> step.forEachRow(shop.orders, shop.drafts::put).onSuccess(done -> shop.orders.clear()));
   }
 
   @Test
   void whatAStepKeepsInMemoryMustNotChangeTheResult() {
-    assertRefused(1_001, ":total", (step, shop) -> shop.toCents(step).onSuccess(done -> shop.total.set(shop.sum)));
-    assertRefused(1_001, ":drafts/", (step, shop) ->
+    assertFails(1_001, ":total", (step, shop) -> shop.toCents(step).onSuccess(done -> shop.total.set(shop.sum)));
+    assertFails(1_001, ":drafts/", (step, shop) ->
         step.forEachRow(shop.orders, (id, euros) -> shop.drafts.put("number " + shop.sum++, euros)));
-    assertRefused(1_001, ":orders/01000", (step, shop) -> step.takeValue("rate", Codec.int64(), rate -> shop.sum = rate)
+    assertFails(1_001, ":orders/01000", (step, shop) -> step.takeValue("rate", Codec.int64(), rate -> shop.sum = rate)
         .compose(taken -> step.forEachRow(shop.orders, (id, euros) -> shop.orders.put(id, euros * shop.sum))));
-    assertRefused(1_001, "a later step would fail", (step, shop) -> {
+    assertFails(1_001, "a later step would fail", (step, shop) -> {
       List<Long> rates = new ArrayList<>();
       return step.takeValue("rate", Codec.int64(), rates::add)
           .compose(taken -> step.forEachRow(shop.orders, (id, euros) -> shop.orders.put(id, euros * rates.get(0))));
     });
-    assertRefused(1_001, "the messages to office", (step, shop) ->
+    assertFails(1_001, "the messages to office", (step, shop) ->
         shop.toCents(step).onSuccess(done -> step.turn().send("office", Payload.of("sum " + shop.sum))));
-    assertRefused(1_001, "the timer sum", (step, shop) -> shop.toCents(step)
+    assertFails(1_001, "the timer sum", (step, shop) -> shop.toCents(step)
         .onSuccess(done -> step.turn().setTimer("sum", Duration.ofDays(1), Payload.of("sum " + shop.sum))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {999, 1_000, 1_001, 1_500, 2_000, 2_001})
+  void aSumInALocalVariableIsRightOrChangesNothing(int orders) {
+    Code summing = (step, shop) -> {
+      long[] sum = {0};
+      return step.forEachRow(shop.orders, (id, euros) -> sum[0] += euros)
+          .onSuccess(done -> shop.total.set(done ? sum[0] : 0));
+    };
+    if (orders > 1_000) {
+      assertFails(orders, ":total", summing);
+    } else {
+      fill(orders, summing);
+      assertThat(call()).isEqualTo("" + orders);
+    }
+  }
+
+  @Test
+  void aSumThatACallCarriesAwayIsRefused() {
+    String log = "log of " + name;
+    assertFails(1_500, "in a field or a local variable", (step, shop) -> shop.toCents(step).compose(done ->
+        !done ? Future.succeededFuture(false)
+            : step.turn().otherPartition(log).put(Buffer.buffer("" + shop.sum), Buffer.buffer()).map(true)));
+
+    assertThat(borough.partition(log).list(new ScanOptions()).await()).isEmpty();
+  }
+
+  @Test
+  void aSumBesideSomethingRandomIsRefused() {
+    assertFails(1_500, "in a field or a local variable", (step, shop) -> {
+      List<Long> seen = new ArrayList<>();
+      return step.forEachRow(shop.orders, (id, euros) -> seen.add(euros))
+          .onSuccess(done -> step.setValue("report", Codec.string(), seen.size() + " as of " + System.nanoTime()));
+    });
+  }
+
+  @Test
+  void aSumThatOutlastsItsStepInMemoryIsRefused() {
+    AtomicLong sum = new AtomicLong(); // which another leader would lack
+    assertFails(1_500, "in a field or a local variable", (step, shop) ->
+        step.forEachRow(shop.orders, (id, euros) -> sum.addAndGet(euros)).onSuccess(done -> shop.total.set(sum.get())));
+  }
+
+  @Test
+  void aSumBeforeStepsOfTheMigrationsOwnIsRefused() {
+    assertFails(1_500, "in a field or a local variable", (step, shop) -> shop.toCents(step).map(done -> {
+      boolean summed = shop.total.get() > 0;
+      shop.total.set(done && !summed ? shop.sum : shop.total.get());
+      return summed;
+    }));
+  }
+
+  @Test
+  void aMessageOfEveryStepBesideACallIsRefused() {
+    assertFails(1_500, "each step would repeat the messages to", (step, shop) ->
+        step.forEachRow(shop.orders, (id, euros) -> { }).compose(done -> {
+          tell(step, "migrated");
+          return step.turn().otherPartition("log of " + name).put(Buffer.buffer("busy"), Buffer.buffer()).map(done);
+        }));
+  }
+
+  @Test
+  void aRequestOfTheNodeAtTheEndLeavesOnlyAtTheEnd() {
+    fill(2_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> shop.total.update(was -> was + 1))
+        .compose(done -> !done ? Future.succeededFuture(false)
+            : borough.request("archive", Payload.of("" + shop.total.get())).map(true)));
+    call();
+
+    assertThat(ARCHIVED).containsExactly("2001");
   }
 
   @Test
   void codeThatIsRightInStepsIsAccepted() {
-    rehearse();
     fill(2_001, (step, shop) -> {
       step.setValue("currency", Codec.string(), "EUR");
       step.turn().setTimer("audit", Duration.ofDays(1), null);
@@ -241,38 +311,6 @@ class MigrationStepsTest {
     assertThat(call()).isEqualTo("2001");
     assertThat(rows("orders")).hasSize(2_002).containsOnly(100L, 0L);
     assertThat(rows("drafts")).isEmpty();
-  }
-
-  @Test
-  void withoutARehearsalEachStepRunsOnceAndADoubtIsOnlyLogged() {
-    cluster.roll(MigrationStepsTest::deploy); // other tests may have used up the node's limit of these warnings
-    AtomicLong runs = new AtomicLong();
-    PrintStream err = System.err;
-    ByteArrayOutputStream log = new ByteArrayOutputStream();
-    System.setErr(new PrintStream(log, true));
-    try {
-      fill(2_001, (step, shop) -> shop.toCents(step).onSuccess(done -> runs.incrementAndGet()));
-      call();
-      assertThat(runs).hasValue(3);
-      assertThat(log.toString()).doesNotContain("may depend on the number of its steps");
-
-      fill(1_001, (step, shop) -> shop.toCents(step).onSuccess(done -> shop.total.set(shop.sum)));
-      assertThat(call()).isEqualTo("1");
-      assertThat(log.toString()).contains(name, "after a forEachRow that has completed with false");
-
-      fill(1_001, (step, shop) -> shop.toCents(step).onSuccess(done -> shop.orders.delete("01000")));
-      call();
-      assertThat(log.toString()).contains(name, "changes rows that its forEachRow has not reached");
-
-      fill(1_001, (step, shop) -> {
-        shop.drafts.clear();
-        return shop.toCents(step);
-      });
-      call();
-      assertThat(log.toString()).contains(name, "writes again before a forEachRow");
-    } finally {
-      System.setErr(err);
-    }
   }
 
   @Test
@@ -309,7 +347,6 @@ class MigrationStepsTest {
 
   @Test
   void aRehearsalLeavesAMessageBehindTheWalkToTheLastStep() {
-    rehearse();
     fill(2_001, (step, shop) -> shop.toCents(step)
         .onSuccess(done -> step.turn().sendAfter(Duration.ofDays(1), name, Payload.of("migrated"))));
     call();
@@ -318,65 +355,12 @@ class MigrationStepsTest {
   }
 
   @Test
-  void aMessageThatOnlyUnfinishedStepsRepeatIsNotLost() {
-    fill(2_001, (step, shop) -> shop.toCents(step).onSuccess(done -> {
+  void aMessageThatOnlyUnfinishedStepsRepeatIsRefused() {
+    assertFails(2_001, "the messages to", (step, shop) -> shop.toCents(step).onSuccess(done -> {
       if (!done) {
         step.turn().sendAfter(Duration.ofDays(1), name, Payload.of("under way"));
       }
     }));
-    call();
-
-    assertThat(borough.admin().pending(name).await().rows()).map(row -> row.count()).containsExactly(1L);
-  }
-
-  @Test
-  void theLastOutsideEffectOfAStepIsThatOfItsRealRows() {
-    Map<Long, Long> archive = new ConcurrentHashMap<>();
-    fill(1_001, (step, shop) -> shop.toCents(step).onSuccess(done -> {
-      archive.put(shop.total.get(), shop.sum);
-      shop.total.update(part -> part + 1);
-      tell(step, "archived");
-    }));
-
-    assertSends(1);
-    assertThat(archive).isEqualTo(Map.of(0L, 1_000L, 1L, 1L));
-  }
-
-  @Test
-  void aStepFailsIfItsRealRowsFailAfterARunWithoutRows() {
-    AtomicLong lastSum = new AtomicLong(-1);
-    assertFails(1_001, "the archive is down", (step, shop) -> shop.toCents(step).compose(done -> {
-      tell(step, "archived");
-      return lastSum.getAndSet(shop.sum) == 0 ? Future.failedFuture("the archive is down")
-          : Future.succeededFuture(done);
-    }));
-  }
-
-  @Test
-  void aStepWhoseMessageTheNextStepLacksNeverRunsWithoutRows() {
-    Queue<Long> sums = new ConcurrentLinkedQueue<>();
-    fill(1_001, (step, shop) -> shop.toCents(step).onSuccess(done -> {
-      sums.add(shop.sum);
-      tell(step, "sum " + shop.sum);
-    }));
-
-    assertSends(2);
-    assertThat(sums).doesNotContain(0L);
-  }
-
-  /** A trial run cannot make that call, so no run with the real rows could follow. */
-  @Test
-  void aStepThatChangesAnotherPartitionNeverRunsWithoutRows() {
-    Queue<Long> sums = new ConcurrentLinkedQueue<>();
-    fill(1_001, (step, shop) -> shop.toCents(step).compose(done -> {
-      sums.add(shop.sum);
-      tell(step, "migrated");
-      return done ? Future.succeededFuture(true)
-          : step.turn().otherPartition("log of " + name).put(Buffer.buffer("busy"), Buffer.buffer()).map(false);
-    }));
-
-    assertSends(2);
-    assertThat(sums).doesNotContain(0L);
   }
 
   @Test
@@ -413,47 +397,21 @@ class MigrationStepsTest {
   }
 
   @Test
-  void aMessageAfterAWalkIsNotLeftToAnEqualOneOfARow() {
-    fill(1_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
-      if (id.equals("01000")) {
-        tell(step, "count");
-      }
-    }).onSuccess(done -> {
-      if (!done) {
-        tell(step, "count");
-      }
-    }));
-
-    assertSends(2);
-  }
-
-  @Test
-  void equalSumsOfFormerStepsAreAllSentBesideAConstantMessage() {
-    fill(2_001, (step, shop) -> shop.toCents(step).onSuccess(done -> {
-      step.turn().send("office", Payload.of("migrated"));
-      tell(step, "former sum " + shop.total.get());
-      shop.total.set(shop.sum);
-    }));
-
-    assertSends(3);
-  }
-
-  @Test
   void randomKeysAreAcceptedAndHideNoFault() {
     Code copy = (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
       shop.drafts.put(UUID.randomUUID().toString(), euros);
       shop.sum++;
     });
-    assertRefused(1_001, ":total", (step, shop) -> copy.apply(step, shop).onSuccess(done -> shop.total.set(shop.sum)));
+    assertFails(1_001, ":total", (step, shop) -> copy.apply(step, shop).onSuccess(done -> shop.total.set(shop.sum)));
 
-    fill(1_001, copy);
+    fill(1_001, (step, shop) ->
+        step.forEachRow(shop.orders, (id, euros) -> shop.drafts.put(UUID.randomUUID().toString(), euros)));
     call();
     assertThat(rows("drafts")).hasSize(1_002);
   }
 
   @Test
   void eachRowStartsATaskWithARandomKey() {
-    rehearse();
     fill(1_001, (step, shop) -> step.forEachRow(shop.orders,
         (id, euros) -> step.turn().startTask(UUID.randomUUID().toString(), "endless", null)));
     call();
@@ -464,7 +422,6 @@ class MigrationStepsTest {
   /** As by chance, only the first run picks an order. */
   @Test
   void aMessageThatDependsOnChanceIsSentWithItsRow() {
-    rehearse();
     AtomicLong runs = new AtomicLong();
     fill(1_001, (step, shop) -> {
       boolean picks = runs.incrementAndGet() == 1;
@@ -482,17 +439,16 @@ class MigrationStepsTest {
   /** The coin shows 1 in one run alone, so a single repetition of the steps does not show that it is random. */
   @Test
   void aRandomValueThatRepeatsItselfIsAccepted() {
-    rehearse();
     AtomicLong tosses = new AtomicLong();
     fill(1_001, (step, shop) -> step.takeValue("rate", Codec.int64(),
-        rate -> shop.total.set(tosses.incrementAndGet() == 2 ? 1L : 0L)).compose(taken -> shop.toCents(step)));
+        rate -> shop.total.set(tosses.incrementAndGet() == 2 ? 1L : 0L))
+        .compose(taken -> step.forEachRow(shop.orders, (id, euros) -> shop.orders.put(id, 100 * euros))));
 
     assertThat(call()).isEqualTo("0");
   }
 
   @Test
   void aTimeACounterARowElsewhereAndACommitHandlerForEachRowAreAccepted() {
-    rehearse();
     AtomicLong committed = new AtomicLong();
     fill(2_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
       shop.orders.delete(id);
@@ -528,7 +484,6 @@ class MigrationStepsTest {
 
   @Test
   void aCallAtTheEndLeavesOnlyAtTheEnd() {
-    rehearse();
     String log = "log of " + name;
     fill(2_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> shop.total.update(was -> was + 1))
         .compose(done -> !done ? Future.succeededFuture(false) : step.turn().otherPartition(log)
@@ -611,7 +566,7 @@ class MigrationStepsTest {
 
   @Test
   void aRehearsalThatExceedsItsTimeIsNoEvidenceOfAWrongWrite() {
-    name = "stalled/rehearsal";
+    name = "hasty/rehearsal";
     AtomicLong runs = new AtomicLong();
     fill(2, (step, shop) -> {
       ((StepRows) ((ReadableData) step.turn()).origin()).useFewRows(); // so the step cannot shrink
@@ -630,9 +585,9 @@ class MigrationStepsTest {
 
   /** The second run is a trial of the next step, the third one of both, and the fourth a repetition of the first. */
   @ParameterizedTest
-  @CsvSource({"hasty, 2", "stalled, 2", "stalled, 3", "stalled, 4"})
-  void aTrialThatExceedsItsTimeOnceDoublesNoMessage(String prefix, int stalledRun) {
-    name = prefix + "/run-" + stalledRun;
+  @ValueSource(ints = {2, 3, 4})
+  void aTrialThatExceedsItsTimeOnceDoublesNoMessage(int stalledRun) {
+    name = "hasty/run-" + stalledRun;
     AtomicLong runs = new AtomicLong();
     fill(2, (step, shop) -> {
       ((StepRows) ((ReadableData) step.turn()).origin()).useFewRows(); // so the step cannot shrink
@@ -648,7 +603,7 @@ class MigrationStepsTest {
 
   @Test
   void aMigrationEndsAlthoughItsRehearsalNeverFinishes() {
-    name = "stalled/always";
+    name = "hasty/always";
     AtomicLong runs = new AtomicLong();
     fill(2, (step, shop) -> {
       ((StepRows) ((ReadableData) step.turn()).origin()).useFewRows();
@@ -689,15 +644,6 @@ class MigrationStepsTest {
   private void assertSends(long messages) {
     call();
     assertThat(borough.admin().pending(name).await().rows()).map(row -> row.count()).containsExactly(messages);
-  }
-
-  private void rehearse() {
-    name = name.replace("shop/", "rehearsed/");
-  }
-
-  private void assertRefused(int orders, String cause, Code migration) {
-    rehearse();
-    assertFails(orders, cause, migration);
   }
 
   private void assertFails(int orders, String cause, Code migration) {

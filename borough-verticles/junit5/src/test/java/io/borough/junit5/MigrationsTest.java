@@ -259,14 +259,16 @@ class MigrationsTest {
   }
 
   @Test
-  void theStrictModeFindsAMessageThatProductionWouldSendInEachStep() {
+  void onlyTheLastStepSendsAMessageThatItSupersedes() {
     String name = "hall/repeating";
-    Hall.MIGRATIONS.put(name, step -> step.forEachRow(table(step, "seats"), (seat, old) -> { })
-        .onSuccess(done -> step.turn().sendAfter(Duration.ofDays(300), "plain/told", Payload.of("ended " + done))));
+    Hall.MIGRATIONS.put(name, step -> step.from() > 0 ? Future.succeededFuture(true)
+        : step.forEachRow(table(step, "seats"), (seat, old) -> { }).onSuccess(done ->
+            step.turn().sendAfter(Duration.ofDays(300), "plain/told", Payload.of("ended " + done))));
     Hall.fill(borough, name, 2);
 
-    assertFails(send(name, "a"), ErrorCode.ACTIVATION_FAILED, "each step would repeat the messages to plain/told");
-    repair(name);
+    send(name, "a").await();
+
+    assertThat(borough.partition(name).outbox(null, 9).await()).hasSize(1);
   }
 
   @Test

@@ -21,7 +21,6 @@ import io.borough.verticles.actor.deadlock.DeadlockDetector;
 import io.borough.verticles.actor.memory.ActiveMemory.Load;
 import io.borough.verticles.actor.version.MigrationCheck;
 import io.borough.verticles.actor.version.StepRehearsal;
-import io.borough.verticles.actor.version.StepRepeats;
 import io.borough.verticles.actor.version.StepRows;
 import io.borough.verticles.actor.version.VersionTroubles;
 import io.vertx.core.AsyncResult;
@@ -38,7 +37,7 @@ import java.util.function.Predicate;
 /**
  * One step of a migration, which runs in the place of a request. Its write has the actor's writes and the partition's
  * next {@link StoredVersion}, and ends the pipeline. The next step reads that entry again, so each takes effect once. A
- * step that leaves rows passes {@link StepRepeats} first, or on request a {@link StepRehearsal}.
+ * step that leaves rows passes a {@link StepRehearsal} first.
  *
  * <p>Each run has an actor of its own, which no other call reaches. Thread: the runner's context.
  */
@@ -111,13 +110,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
     if (!ended && !step.hasWrites() && progress.equals(begun)) {
       throw ErrorCode.TURN_FAILED.failure("migrateState asked for another step, and had changed nothing");
     }
-    if (!shared.options().isRehearseMigrations()) {
-      rows.requireNoEarlyClear(step);
-      String doubt = rows.isStrict() ? null : rows.doubtOf(step);
-      if (doubt != null) {
-        troubles.doubt(describe() + " " + doubt);
-      }
-    }
+    rows.requireNoEarlyClear(step);
     return repeatedWork(progress).map(repeated -> {
       omitted = repeated;
       next = new StoredVersion(from.version() + (ended ? 1 : 0), ended ? null : progress, origin);
@@ -127,14 +120,8 @@ final class MigrationTurn implements StepRehearsal.Actors {
 
   /** Returns the messages and tasks that the step leaves to the next one. Fails if a rehearsal refuses the step. */
   private Future<Predicate<Mutation>> repeatedWork(Map<String, String> progress) {
-    if (!rows.hasMore()) {
-      return Future.succeededFuture(write -> false);
-    } else if (shared.options().isRehearseMigrations()) {
-      return new StepRehearsal(this, step, rows, begun, progress).check();
-    }
-    return new StepRepeats(this, step, rows, begun, progress).find().compose(repeated -> !rows.isStrict()
-        ? Future.succeededFuture(repeated)
-        : new StepRehearsal(this, step, rows, begun, progress).checkOmitting(repeated).map(repeated));
+    return rows.hasMore() ? new StepRehearsal(this, step, rows, begun, progress).check()
+        : Future.succeededFuture(write -> false);
   }
 
   private <T> Future<T> withActor(Function<Activation, Future<T>> run) {
@@ -172,11 +159,11 @@ final class MigrationTurn implements StepRehearsal.Actors {
   }
 
   @Override
-  public Future<AsyncResult<Boolean>> migrate(TurnData turn, StepRows given, Map<String, String> progress) {
+  public Future<AsyncResult<Boolean>> migrate(TurnData turn, Map<String, String> progress) {
     if (!pipeline.isKeptFor(call.request())) { // the step's write would come too late
       return Future.failedFuture(ErrorCode.TURN_FAILED.failure("no time is left for a rehearsal"));
     }
-    return withActor(own -> call.run(own.context(), () -> given.unlessBrokenOff(migrate(own, turn, progress))
+    return withActor(own -> call.run(own.context(), () -> migrate(own, turn, progress)
         .recover(cause -> Future.failedFuture(cause instanceof BoroughException ? cause
             : ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause)))
         .transform(Future::succeededFuture)));

@@ -60,8 +60,7 @@ public final class SharedDeployments {
     ActorOptions bounds = new ActorOptions(options); // which have no JSON form
     return options.toJson().copy().put("actors", JsonArray.of(bounds.getIdleMs(), bounds.getMaxActive(),
         bounds.getMaxQueued(), bounds.getTurnTimeoutMs(), bounds.getReadWaitMs(), bounds.getMaxOutbox(),
-        bounds.getMaxMessageAttempts(), bounds.getMaxTasks(), bounds.getVersion(), bounds.isConcurrentWhenBlocked(),
-        bounds.isRehearseMigrations()));
+        bounds.getMaxMessageAttempts(), bounds.getMaxTasks(), bounds.getVersion(), bounds.isConcurrentWhenBlocked()));
   }
 
   /** Registers a function, which stays for the node's life, unless the same one is registered. */

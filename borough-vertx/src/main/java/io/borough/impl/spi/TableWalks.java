@@ -11,7 +11,7 @@ public interface TableWalks {
    * The rows of one step.
    *
    * @param entries with expiries in the turn's time
-   * @param more whether further rows follow; then there is at least one entry, unless the run is discarded
+   * @param more whether further rows follow; then there is at least one entry
    * @param onPassed to be run when the action has had all entries
    */
   record Rows(List<Entry> entries, boolean more, Runnable onPassed) {}
@@ -21,9 +21,13 @@ public interface TableWalks {
    *
    * @param table what its stored keys begin with
    * @param after the stored key of the last row of the step before, or null
+   * @param holders the action and its actor, in whose memory the action may keep something of the rows
    */
-  Future<Rows> nextRows(Buffer table, Buffer after);
+  Future<Rows> nextRows(Buffer table, Buffer after, List<?> holders);
 
   /** Notes that a walk gets no rows in this step, because an earlier walk has left some. */
   Future<Void> postponeRows(Buffer table, Buffer after);
+
+  /** Returns whether a call that may change another partition may be sent; false in a rehearsal. */
+  boolean clearsCall();
 }

@@ -102,8 +102,13 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
   }
 
   @Override
-  public Future<Rows> nextRows(Buffer table, Buffer after) {
-    return walks.nextRows(table, after);
+  public Future<Rows> nextRows(Buffer table, Buffer after, List<?> holders) {
+    return walks.nextRows(table, after, holders);
+  }
+
+  @Override
+  public boolean clearsCall() {
+    return walks == null || walks.clearsCall();
   }
 
   @Override

@@ -113,6 +113,11 @@ final class StepEffects {
     return outgoing.getOrDefault(subjectOf(write), Map.of()).containsKey(uncaused(write));
   }
 
+  /** Returns whether these effects have a message to the same receiver, or a change of the same task. */
+  boolean hasSubjectOf(Mutation write) {
+    return outgoing.containsKey(subjectOf(write));
+  }
+
   /** Returns whether these and other effects have the same messages or task of a {@link #subjectOf subject}. */
   boolean agreesOn(String subject, StepEffects other) {
     return Objects.equals(outgoing.get(subject), other.outgoing.get(subject));

@@ -12,6 +12,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -24,8 +25,9 @@ import java.util.function.Predicate;
  * step. The two steps must leave what the one leaves. If they do not, all runs are repeated, and what differs
  * between repetitions is random, and does not count.
  *
- * <p>These runs are told of an end that the table does not have, and a right migration may differ by its steps. So only
- * the test kit's strict mode and {@code ActorOptions.setRehearseMigrations} ask for a rehearsal.
+ * <p>A call that may change another partition is not sent by these runs, which therefore cannot be compared. Neither
+ * can those of a migration with steps of its own, nor what is random. There a step fails if it has anything by which
+ * its end could matter: memory that it has changed, or writes and messages outside of its actions.
  *
  * <p>Thread: the runner's context.
  */
@@ -41,7 +43,7 @@ public final class StepRehearsal {
   /** Runs a migration on a new actor. */
   public interface Actors {
     /** Completes with what the actor has returned. Fails when there is too little time for the run. */
-    Future<AsyncResult<Boolean>> migrate(TurnData turn, StepRows rows, Map<String, String> progress);
+    Future<AsyncResult<Boolean>> migrate(TurnData turn, Map<String, String> progress);
 
     /**
      * Returns the failure that repeats the step, or null when the result of a run counts.
@@ -81,20 +83,6 @@ public final class StepRehearsal {
     return lastAfter(step).compose(last -> asOne(step, last).compose(both -> judge(last, both)));
   }
 
-  /**
-   * Runs the rehearsals for a test, whose step must write what it would write in production.
-   *
-   * @param omitted what the step leaves out without a rehearsal
-   */
-  public Future<Void> checkOmitting(Predicate<Mutation> omitted) {
-    return check().map(needless -> {
-      step.writes.stream().filter(needless.and(omitted.negate())).findFirst().ifPresent(write -> {
-        throw ErrorCode.TURN_FAILED.failure("each step would repeat " + StepEffects.subjectOf(write) + REMEDY);
-      });
-      return null;
-    });
-  }
-
   private Future<Run> asOne(Run first, Run last) {
     return run(step.data, false, first.rows.with(last.rows), begun);
   }
@@ -106,7 +94,7 @@ public final class StepRehearsal {
   private Future<Run> run(TurnData model, boolean follows, StepRows rows, Map<String, String> from) {
     TurnData data = rows.serve(model.rehearsal(rows, follows));
     Map<String, String> progress = new HashMap<>(from);
-    return actors.migrate(data, rows, progress).transform(done -> {
+    return actors.migrate(data, progress).transform(done -> {
       data.end();
       BoroughException failure = data.abortOrFailureOf(done.succeeded() ? done.result() : done);
       BoroughException again = actors.repetitionAfter(data, done.failed());
@@ -123,7 +111,7 @@ public final class StepRehearsal {
 
   private Future<Predicate<Mutation>> judge(Run last, Run both) {
     List<Mutation> ahead = step.rows.writesAhead(step.writes);
-    if (!ahead.isEmpty() && (last.isCutOff || both.isCutOff)) { // the writes may be right, and must be checked
+    if ((last.isCutOff || both.isCutOff) && (!ahead.isEmpty() || doubtOf(last) != null)) { // the step may be right
       throw ErrorCode.UNAVAILABLE.failure("a rehearsal has not finished within its time, so the step is run again");
     }
     boolean comparable = both.ended && !both.rows.hasCalledOthers() && !last.rows.hasCalledOthers();
@@ -137,26 +125,61 @@ public final class StepRehearsal {
       throw ErrorCode.TURN_FAILED.failure("one step would succeed, and a later step would fail: "
           + last.failure.getMessage() + REMEDY, last.failure);
     } else if (!comparable || !last.ended) { // the migration has steps of its own, or needs what a rehearsal lacks
+      requireNoDoubt(doubtOf(last), both.rows.hasCalledOthers() || last.rows.hasCalledOthers()
+          ? "calls another partition" : both.failure != null ? "fails with more rows: " + both.failure.getMessage()
+          : "asks for steps of its own");
       return Future.succeededFuture(write -> false);
     }
     StepEffects once = new StepEffects(both.writes, List.of());
     StepEffects next = new StepEffects(last.writes, List.of());
     Predicate<Mutation> needless = write -> ahead.isEmpty() && !StepEffects.subjectOf(write).isEmpty()
-        && next.agreesOn(StepEffects.subjectOf(write), once);
+        && next.hasSubjectOf(write) && next.agreesOn(StepEffects.subjectOf(write), once);
     // A write may seem needless by chance, as one with a random key does. Only a task that begins again is sure to be.
     Predicate<Mutation> restarted = needless.and(write -> write instanceof TaskChange && next.has(write));
     StepEffects twice = effectsOf(step, restarted, last);
+    Map<String, String> random = new LinkedHashMap<>();
     return differences(twice, once).compose(found -> {
       if (!found.isEmpty() && !ahead.isEmpty()) {
         throw writtenAhead(ahead.get(0));
       }
-      return withoutRandom(found, twice, once, restarted, REPETITIONS);
+      random.putAll(found);
+      return withoutRandom(found, twice, once, restarted, REPETITIONS)
+          .andThen(left -> random.keySet().removeAll(found.keySet()));
     }).compose(found -> found.isEmpty() ? Future.succeededFuture(restarted)
         : differences(effectsOf(step, needless, last), once).map(left -> {
           requireNone(found, left);
           Probes.reached("a step of a migration leaves a repeated message to the last step");
           return needless;
-        }));
+        })).map(omitted -> {
+          requireNoDoubt(random.isEmpty() ? null : memoryOf(last),
+              "gives another result each time in " + String.join(" and ", random.values()));
+          return omitted;
+        });
+  }
+
+  /** Returns by what the step's end could change the result of runs that cannot be compared, or null. */
+  private String doubtOf(Run last) {
+    List<Mutation> outgoing = step.rows.outgoingBesideActions(step.data);
+    if (last.failure == null) {
+      List<Mutation> own = StepEffects.without(outgoing, last.rows.outgoingBesideActions(last.data));
+      outgoing = StepEffects.without(outgoing, own);
+    }
+    String memory = memoryOf(last);
+    return memory != null ? memory
+        : !outgoing.isEmpty() ? "each step would repeat " + StepEffects.subjectOf(outgoing.getFirst())
+        : step.rows.repeatsWrites(step.data, last.rows) ? "each step would repeat writes outside of its actions" : null;
+  }
+
+  private String memoryOf(Run last) {
+    return step.rows.hasChangedMemory() || last.rows.hasChangedMemory()
+        ? "it keeps something of its rows in a field or a local variable" : null;
+  }
+
+  private static void requireNoDoubt(String doubt, String obstacle) {
+    if (doubt != null) {
+      throw ErrorCode.TURN_FAILED.failure(doubt + ", and no rehearsal can show that this does no harm, because it "
+          + obstacle + REMEDY);
+    }
   }
 
   /** Repeats the runs, and returns the differences in which each run has agreed with its repetitions. */
@@ -165,15 +188,19 @@ public final class StepRehearsal {
     if (found.isEmpty() || repetitions == 0) {
       return Future.succeededFuture(found);
     }
-    return run(step.data, false, step.rows.repeated(), begun).compose(first -> lastAfter(first).compose(last ->
-        differences(twice, effectsOf(first, omitted, last)).compose(random -> {
-          found.keySet().removeAll(random.keySet());
-          return found.isEmpty() ? Future.succeededFuture(random)
-              : asOne(first, last).compose(both -> differences(once, new StepEffects(both.writes, List.of())));
-        }))).compose(random -> {
-          found.keySet().removeAll(random.keySet());
-          return withoutRandom(found, twice, once, omitted, repetitions - 1);
-        });
+    return run(step.data, false, step.rows.repeated(), begun).compose(first -> lastAfter(first).compose(last -> {
+      if (first.isCutOff || last.isCutOff) { // which shows nothing to be random
+        return Future.succeededFuture(found);
+      }
+      return differences(twice, effectsOf(first, omitted, last)).compose(random -> {
+        found.keySet().removeAll(random.keySet());
+        return found.isEmpty() ? Future.succeededFuture(random) : asOne(first, last).compose(both -> both.isCutOff
+            ? Future.succeededFuture(random) : differences(once, new StepEffects(both.writes, List.of())));
+      }).compose(random -> {
+        found.keySet().removeAll(random.keySet());
+        return withoutRandom(found, twice, once, omitted, repetitions - 1);
+      });
+    }));
   }
 
   /** Fails if a difference that is not random is left when the step omits its needless messages and tasks. */

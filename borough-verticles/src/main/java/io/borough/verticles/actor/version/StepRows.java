@@ -14,7 +14,6 @@ import io.borough.impl.spi.TableWalks.Rows;
 import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.actor.data.TurnOrigin;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,23 +36,15 @@ public final class StepRows implements TurnOrigin {
   private final Map<Buffer, Walk> walks = new LinkedHashMap<>(); // by table
   private final List<Unfinished> unfinished = new ArrayList<>();
   private final List<Mutation> outgoingOfActions = new ArrayList<>(); // the messages and tasks for single rows
-  private final Promise<Boolean> outcome = Promise.promise(); // of a run that may be broken off
+  private final List<ActionMemory> memories = new ArrayList<>();
   private int limit;
   private boolean hasCalledOthers;
-  private boolean strict;
-  private List<Mutation> opening; // the messages and tasks before the first walk that leaves rows; null without one
-  private boolean beginsOpenWalk; // whether no former step has had rows of that walk
   private boolean writesBeforeResuming; // before a walk that a former step has begun
   private int writesAfterActions; // how many puts, deletions, clears and timers there were after the last action
-  private int outgoingAfterActions; // likewise, how many messages and tasks
 
   private enum Run {
     STEP,
-    /** The next step, until it asks for rows. */
-    OPENING,
-    /** The same step, whose unfinished walks get no rows. */
-    IDLE,
-    /** A rehearsal of the same step, or of the next one with its real rows. */
+    /** A rehearsal of the same step. */
     REPEATED,
     /** A rehearsal of the next step, in which each table seems to end. */
     LAST,
@@ -83,18 +74,6 @@ public final class StepRows implements TurnOrigin {
     this.limit = size.rows();
     this.formerWrites = formerWrites;
     this.given = given;
-  }
-
-  /** Returns the rows of a run that is broken off at its first walk. */
-  StepRows none() {
-    return new StepRows(Run.OPENING, size, List.of(), Map.of());
-  }
-
-  /** Returns the rows of this run, without those of the walks that it has not finished. */
-  StepRows idle() {
-    Map<Buffer, List<KeyRange>> withheld = new LinkedHashMap<>();
-    unfinished.forEach(each -> withheld.put(each.table, List.of()));
-    return new StepRows(Run.IDLE, size, List.of(), withheld);
   }
 
   StepRows repeated() {
@@ -128,20 +107,6 @@ public final class StepRows implements TurnOrigin {
     }
   }
 
-  /** Asks for few rows and for a {@link StepRehearsal}, as the test kit's strict mode does. */
-  public void beStrict() {
-    strict = true;
-    useFewRows();
-  }
-
-  public boolean isStrict() {
-    return strict;
-  }
-
-  boolean endsAtWalk() {
-    return run == Run.OPENING;
-  }
-
   private boolean seemsToEnd() {
     return run == Run.LAST || run == Run.BOTH;
   }
@@ -150,7 +115,8 @@ public final class StepRows implements TurnOrigin {
   public TurnData serve(TurnData turn) {
     turn.walkBy(new TableWalks() {
       @Override
-      public Future<Rows> nextRows(Buffer table, Buffer after) {
+      public Future<Rows> nextRows(Buffer table, Buffer after, List<?> holders) {
+        memories.add(new ActionMemory(holders));
         return walk(turn, table, after);
       }
 
@@ -158,14 +124,13 @@ public final class StepRows implements TurnOrigin {
       public Future<Void> postponeRows(Buffer table, Buffer after) {
         return postpone(turn, table, after);
       }
+
+      @Override
+      public boolean clearsCall() {
+        return StepRows.this.clearsCall();
+      }
     });
     return turn;
-  }
-
-  /** Returns the actor's result, or fails when the run is broken off, because the actor may never pass that on. */
-  public Future<Boolean> unlessBrokenOff(Future<Boolean> result) {
-    result.onComplete(outcome::tryComplete, outcome::tryFail);
-    return outcome.future();
   }
 
   private Future<Void> postpone(TurnData turn, Buffer table, Buffer after) {
@@ -192,67 +157,41 @@ public final class StepRows implements TurnOrigin {
   }
 
   private Future<Rows> walk(TurnData turn, Buffer table, Buffer after) {
-    List<Mutation> before = outgoingOf(turn);
-    if (endsAtWalk()) {
-      opening = opening == null ? before : opening;
-      Throwable end = ErrorCode.UNAVAILABLE.failure("this step of the migration ends, and is run again");
-      outcome.tryFail(end);
-      return Future.failedFuture(end);
-    } else if (run == Run.IDLE && given.containsKey(table)) {
-      return Future.succeededFuture(new Rows(List.of(), true, () -> { }));
-    }
     List<KeyRange> ranges = given.getOrDefault(table, List.of(KeyRange.prefix(table).gt(after)));
     return read(turn, table, ranges, replays(table) ? 2 * StepSizes.MAX_ROWS : limit).map(rows -> {
       writesBeforeResuming |= after != null && walks.size() == 1 && walks.get(table).seenWrites > 0;
       if (rows.more()) {
         unfinished.add(new Unfinished(table, walks.get(table).seenWrites));
       }
-      if (rows.more() && opening == null) {
-        opening = before;
-        beginsOpenWalk = after == null;
-      }
       return rows;
     });
   }
 
   /** Returns a turn's messages and tasks. */
-  static List<Mutation> outgoingOf(TurnData turn) {
+  private static List<Mutation> outgoingOf(TurnData turn) {
     return !turn.hasMessagesOrTasks() ? List.of()
         : turn.command(1).mutations().stream().filter(write -> !StepEffects.subjectOf(write).isEmpty()).toList();
   }
 
   private void countAfterActions(TurnData turn, List<Mutation> beforeActions) {
-    List<Mutation> outgoing = outgoingOf(turn);
-    outgoingOfActions.addAll(StepEffects.without(outgoing, beforeActions));
+    outgoingOfActions.addAll(StepEffects.without(outgoingOf(turn), beforeActions));
     if (run == Run.STEP && hasMore()) {
-      outgoingAfterActions = outgoing.size();
       turn.collectWrites(writes -> writesAfterActions = writes.size());
     }
   }
 
-  List<Mutation> opening() {
-    return opening;
+  List<Mutation> outgoingBesideActions(TurnData turn) {
+    return StepEffects.without(outgoingOf(turn), outgoingOfActions);
   }
 
-  List<Mutation> outgoingOfActions() {
-    return outgoingOfActions;
+  /** Returns whether a step that has left rows writes after its walk, or the next one may write before it again. */
+  boolean repeatsWrites(TurnData turn, StepRows next) {
+    return turn.mutations().size() > writesAfterActions
+        || (next.walks.isEmpty() ? walks.values().iterator().next().seenWrites > 0 : next.writesBeforeResuming);
   }
 
-  boolean beginsOpenWalk() {
-    return beginsOpenWalk;
-  }
-
-  /** Returns why the result of a step that has succeeded may depend on the number of steps, or null. It is a guess. */
-  public String doubtOf(TurnData turn) {
-    if (writesBeforeResuming) {
-      return "writes again before a forEachRow that an earlier step has begun";
-    } else if (!hasMore()) {
-      return null;
-    } else if (!writesAhead(turn.mutations()).isEmpty()) {
-      return "changes rows that its forEachRow has not reached";
-    }
-    return turn.mutations().size() > writesAfterActions || outgoingOf(turn).size() > outgoingAfterActions
-        ? "writes or sends after a forEachRow that has completed with false" : null;
+  boolean hasChangedMemory() {
+    return memories.stream().anyMatch(ActionMemory::hasChanged);
   }
 
   /** Returns whether the run gets all rows that two other runs have got from a table. */

@@ -33,7 +33,6 @@ public final class VersionTroubles implements MetricSource {
   private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(15); // longer than a failing timer's longest pause
 
   private final LogLimiter lines = new LogLimiter(10, Duration.ofMinutes(1));
-  private final LogLimiter doubts = new LogLimiter(10, Duration.ofMinutes(1));
   private final Map<String, Trouble> troubles = new ConcurrentHashMap<>();
   private final LongAdder migrations = new LongAdder();
   private final LongAdder failures = new LongAdder();
@@ -75,14 +74,6 @@ public final class VersionTroubles implements MetricSource {
   /** Notes that a call has given up on a migration that has not failed. Further steps do not end that report. */
   public void unfinished(ShardId shard, String partition, String why) {
     add(partition, new Trouble(shard, Kind.UNFINISHED, ticker.nanos()), why);
-  }
-
-  /** Warns of a step that is written, although it may be wrong. */
-  public void doubt(String why) {
-    if (doubts.allows()) {
-      LOG.warn("A migration's result may depend on the number of its steps: {}. The test kit's strict mode checks"
-          + " that, and so does ActorOptions.setRehearseMigrations", why);
-    }
   }
 
   /** Notes that a step of a migration has failed. */

@@ -82,7 +82,7 @@ final class Aims {
       entry("a step of a migration is repeated with fewer rows",
           List.of("workload MigrationSteps", "limit the bytes of a migration's step")),
       entry("a step of a migration leaves a repeated message to the last step",
-          List.of("workload MigrationSteps", "migrations are rehearsed")),
+          List.of("workload MigrationSteps")),
       entry("a sweep of erasures takes several steps", List.of(ERASURES, "limit the work of a sweep's step")),
       entry("a trim takes several entries", List.of(MESSAGES, SPLITS, QUIET, "limit the records of a trim's entry")),
       entry("a turn releases its delayed messages in its own command", List.of(MESSAGES)),

@@ -36,7 +36,6 @@ import io.vertx.core.buffer.Buffer;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -55,8 +54,6 @@ public final class MigrationSteps implements Workload {
   private static final int VERSION = 2;
   private static final int TURN_MS = 1_000;
   private static final String TOO_SLOW = "had not finished within its time";
-  /** The wrong migrations of plain state that fail without a rehearsal too. */
-  private static final Set<String> CERTAIN = Set.of("clears-ahead", "throws", "stands-still", "hangs", "ends-early");
 
   private final Map<Borough, Future<String>> oldCode = new IdentityHashMap<>();
   private final Map<String, Recipe> recipes = new TreeMap<>(); // by partition
@@ -65,7 +62,6 @@ public final class MigrationSteps implements Workload {
   private Choices choices;
   private List<Recipe> right;
   private List<Recipe> wrong;
-  private boolean rehearsed;
   private boolean upgraded;
   private long filledMs;
 
@@ -106,9 +102,7 @@ public final class MigrationSteps implements Workload {
     this.users = users;
     choices = users.cluster().world().choices();
     right = Recipes.right().stream().filter(each -> choices.isOn("migration " + each.name(), 0.6)).toList();
-    rehearsed = choices.isOn("migrations are rehearsed", 0.6);
-    wrong = Recipes.wrong().stream().filter(each -> rehearsed || each.isTyped() || CERTAIN.contains(each.name()))
-        .filter(each -> choices.isOn("migration " + each.name(), 0.3)).toList();
+    wrong = Recipes.wrong().stream().filter(each -> choices.isOn("migration " + each.name(), 0.3)).toList();
     Stream.concat(right.stream(), wrong.stream()).forEach(each -> recipes.put(PREFIX + each.name(), each));
   }
 
@@ -124,8 +118,7 @@ public final class MigrationSteps implements Workload {
 
   private Future<String> deployNew(Borough node) {
     return node.deployActor(PREFIX + "*", Actor::new,
-        new ActorOptions().setVersion(VERSION).setTurnTimeoutMs(TURN_MS).setMaxTasks(2).setMaxOutbox(2)
-            .setRehearseMigrations(rehearsed));
+        new ActorOptions().setVersion(VERSION).setTurnTimeoutMs(TURN_MS).setMaxTasks(2).setMaxOutbox(2));
   }
 
   @Override

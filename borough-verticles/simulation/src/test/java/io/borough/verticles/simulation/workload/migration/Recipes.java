@@ -118,6 +118,11 @@ final class Recipes {
       });
     }
 
+    /** Keeps nothing in memory, which a migration must not where its rehearsals cannot be compared. */
+    Future<Boolean> toCentsAlone(Migration step) {
+      return step.forEachRow(orders, (id, euros) -> orders.put(id, 100 * euros));
+    }
+
     /** Converts the typed state, except for one row or name. */
     Future<Boolean> convert(Migration step, String except) {
       Future<Boolean> yes = Future.succeededFuture(true);
@@ -170,7 +175,7 @@ final class Recipes {
             (id, euros) -> step.turn().startTask(id, TASK, null).send(step.turn().partition(), Payload.of(id)))),
         right("random", cents, (step, shop) -> {
           step.setValue(RANDOM, Codec.of(Long.class), shop.toss());
-          return shop.toCents(step);
+          return shop.toCentsAlone(step);
         }),
         right("expiries", with(with(PLAIN, rows("drafts", n -> 100 * n + "~")), ":drafts/9", "700"), (step, shop) ->
             step.forEachRow(shop.orders, (id, euros) -> shop.drafts.put(id, euros, FeedWrites.LONG_LIFE))
@@ -183,7 +188,7 @@ final class Recipes {
             step.forEachRow(shop.orders, (id, euros) -> shop.total.update(was -> was + 1))
                 .compose(done -> !done ? Future.succeededFuture(false) : step.turn().otherPartition(LOG)
                     .put(Codec.string().encode("" + shop.total.get()), Codec.string().encode("")).map(true))),
-        right("own-steps", with(cents, ":total", "2"), (step, shop) -> shop.toCents(step)
+        right("own-steps", with(cents, ":total", "2"), (step, shop) -> shop.toCentsAlone(step)
             .map(done -> done && shop.total.update(was -> was + 1) == 2)),
         new Recipe("typed", TYPED, with(rows("prices", n -> "{\"priceCents\":" + n + "}"),
             ":price", "{\"priceCents\":9}", ":notes", "8", ":tags/1", "1", ":tagsById/1", "1"), null,
