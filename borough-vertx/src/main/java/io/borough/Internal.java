@@ -11,6 +11,8 @@ import java.lang.annotation.Target;
  * request is refused with {@code UNKNOWN_METHOD} as if the method did not exist, also that of a turn, and no
  * description of the service has the method.
  *
+ * <p>The callback of a task, of a question or of a refusal must have the annotation.
+ *
  * <p>The annotation holds for all methods of that {@link MethodName stored name}: an interface that declares one of
  * them again or overloads it cannot make it public. Such a method cannot be {@link Shared}.
  */

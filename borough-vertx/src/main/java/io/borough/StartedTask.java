@@ -12,6 +12,8 @@ import java.util.function.Consumer;
  * <p>A result or a failure without a callback goes to {@link PartitionActor#taskEnded}. By default that fails, so the
  * task stays listed as {@link TaskInfo.State#ENDED}. Only a result of {@code null} needs no callback.
  *
+ * <p>A callback must be {@link Internal}, so that no caller can report an outcome.
+ *
  * <p>The methods throw {@code INVALID_ARGUMENT} at a second callback of one kind and when a function breaks their
  * rules, {@code PAYLOAD_TOO_LARGE} for bound arguments of more than 64 KiB, and otherwise as {@link Turn#send(Class,
  * String, Consumer)} does. The turn then fails, even if the actor catches the exception.

@@ -1,6 +1,7 @@
 package io.borough.junit5;
 
 import io.borough.Borough;
+import io.borough.Internal;
 import io.borough.ServiceActor;
 import io.borough.Shared;
 import io.borough.Value;
@@ -14,6 +15,9 @@ import java.time.Instant;
 /** An honest service with state, timers and messages. */
 public interface Counter {
   Future<Long> add(long amount);
+
+  @Internal
+  Future<Long> refund(long amount);
 
   Future<Void> addAfter(Duration delay, long amount);
 
@@ -55,6 +59,11 @@ public interface Counter {
     }
 
     @Override
+    public Future<Long> refund(long amount) {
+      return add(amount);
+    }
+
+    @Override
     public Future<Void> addAfter(Duration delay, long amount) {
       turn().setTimer("add-" + amount, delay, Counter.class, me -> me.add(amount));
       return Future.succeededFuture();
@@ -69,7 +78,7 @@ public interface Counter {
     @Override
     public Future<Void> sendAfter(Duration delay, String to, long amount) {
       turn().sendAfter(delay, Counter.class, to, other -> other.add(amount))
-          .onRefusal(Counter.class, me -> me.add(1_000));
+          .onRefusal(Counter.class, me -> me.refund(1_000));
       return Future.succeededFuture();
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.AddedParameter;
 import io.borough.Borough;
 import io.borough.DeadLetter;
+import io.borough.Internal;
 import io.borough.MethodName;
 import io.borough.OutboxMessage;
 import io.borough.Payload;
@@ -65,6 +66,7 @@ class StoredNamesTest {
     @MethodName("reserve")
     Future<Void> hold(NewSize size, Count count, @AddedParameter String note);
 
+    @Internal
     Future<Void> remind(String text);
 
     Future<Void> useWhatIsNew();

@@ -9,7 +9,9 @@ import io.borough.Borough;
 import io.borough.Internal;
 import io.borough.Invocation;
 import io.borough.MethodName;
+import io.borough.Payload;
 import io.borough.Principal;
+import io.borough.ScanOptions;
 import io.borough.ServiceActor;
 import io.borough.Shared;
 import io.borough.StartedTask;
@@ -19,6 +21,7 @@ import io.borough.TaskInfo;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.error.HandlerException;
+import io.borough.error.RetryLater;
 import io.borough.info.PendingWork.Kind;
 import io.borough.info.PendingWork.Row;
 import io.borough.options.ActorOptions;
@@ -34,8 +37,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +50,7 @@ import org.junit.jupiter.api.Test;
 @BoroughTest(strict = true, callSeconds = 60)
 class TypedTasksTest {
   private static final Duration HOUR = Duration.ofHours(1);
+  private static final AtomicInteger ATTEMPTS = new AtomicInteger();
   private static final BigDecimal PRICE = new BigDecimal("0.10000000000000000000001");
   private static final Queue<String> INTERCEPTED = new ConcurrentLinkedQueue<>();
   private static volatile boolean bankIsDown;
@@ -69,6 +76,11 @@ class TypedTasksTest {
 
   interface Mail {
     Future<Void> send(String address);
+  }
+
+  interface Stranger {
+    @Internal
+    Future<Void> send();
   }
 
   interface RenamedBank {
@@ -165,6 +177,9 @@ class TypedTasksTest {
 
   @Deploy
   static Future<?> deploy(Borough node) {
+    node.task("throttled", new TaskOptions(), task -> ATTEMPTS.updateAndGet(last -> task.attempt()) > 12
+        ? Future.succeededFuture() : Future.failedFuture(task.attempt() > 10 ? new IllegalStateException("down")
+            : new RetryLater(Duration.ofSeconds(5), "busy")));
     node.interceptIncoming((call, next) -> {
       if (call.kind() == Invocation.Kind.TASK || call.kind() == Invocation.Kind.TASK_RESULT) {
         INTERCEPTED.add(call.partition() + " " + call.kind() + " " + call.method());
@@ -267,7 +282,7 @@ class TypedTasksTest {
         "Till.note does not get it", turn -> charge.apply(turn).onSuccess(Till.class, (till, r) -> till.note("" + r)),
         "has met null", turn -> charge.apply(turn).onSuccess(Till.class, (till, r) -> till.note(r.id())),
         "one onSuccess", turn -> send.apply(turn).onSuccess(Till.class, Till::sent).onSuccess(Till.class, Till::sent),
-        "has no method send", turn -> send.apply(turn).onFailure(Mail.class, mail -> mail.send("ada")),
+        "has no method send", turn -> send.apply(turn).onFailure(Stranger.class, Stranger::send),
         "callback note have", turn -> send.apply(turn).onFailure(Till.class, till -> till.note("x".repeat(70_000))))
         .forEach((text, steps) -> assertThatThrownBy(() -> begin(borough, "till/bad", turn -> {
           try {
@@ -277,6 +292,52 @@ class TypedTasksTest {
           }
         }), text).hasMessageContaining(text));
     assertThat(borough.partition("till/bad").tasks(null, 9).await()).isEmpty();
+  }
+
+  @Test
+  void noMethodThatARequestCanCallIsACallback(Borough borough) {
+    Function<Turn, StartedTask<Void>> mail = turn -> turn.callTask("k", Mail.class, each -> each.send("ada"));
+    Payload named = Payload.of(null);
+    named.headers().set(ServiceActor.METHOD, "log");
+    List.<Consumer<Turn>>of(
+        turn -> mail.apply(turn).onSuccess(Desk.class, Desk::log),
+        turn -> mail.apply(turn).onFailure(Desk.class, Desk::log),
+        turn -> turn.ask(Desk.class, "till/other", Desk::log).onSuccess(Desk.class, Desk::log),
+        turn -> turn.ask(Desk.class, "till/other", Desk::log).onFailure(Desk.class, Desk::log),
+        turn -> turn.send(Desk.class, "till/other", Desk::log).onRefusal(Desk.class, Desk::log),
+        turn -> turn.send(Desk.class, "till/other", Desk::log).onRefusal(named),
+        turn -> turn.ask("till/other", named, named))
+        .forEach(steps -> assertThatThrownBy(() -> begin(borough, "till/open", steps))
+            .hasMessageContainingAll("log", "mark it @Internal"));
+    assertThat(borough.partition("till/open").list(new ScanOptions()).await()).isEmpty();
+  }
+
+  @Test
+  void aTurnOfAUserMakesNoCallWithoutAPrincipal(Borough borough) {
+    List<Future<String>> calls = new CopyOnWriteArrayList<>();
+    RequestOptions named = new RequestOptions().setPrincipal(Principal.of("shop"));
+    begin(borough, "till/calling", turn -> {
+      calls.add(borough.service(Desk.class, "till/called").log());
+      calls.add(borough.service(Desk.class, "till/called", named).log());
+    });
+
+    assertThatThrownBy(calls.get(0)::await).hasMessageContaining("without a principal");
+    assertThat(calls.get(1).await()).isEmpty();
+    List.<Consumer<Turn>>of(turn -> borough.sender("till/called"),
+        turn -> borough.exchange("till/called", String.class, String.class, new RequestOptions()))
+        .forEach(steps -> assertThatThrownBy(() -> begin(borough, "till/calling", steps))
+            .hasMessageContaining("without a principal"));
+  }
+
+  @Test
+  void pausesThatAProviderAskedForDoNotRaiseTheBackoff(Borough borough, BoroughCluster cluster, TestClock clock) {
+    begin(borough, "till/patient", turn -> turn.startTask("k", "throttled", null));
+    IntStream.range(0, 6).forEach(attempt -> clock.advance(Duration.ofSeconds(6)));
+    cluster.roll(TypedTasksTest::deploy);
+    IntStream.range(0, 8).forEach(attempt -> clock.advance(Duration.ofSeconds(6)));
+    borough.partition("till/patient").drop().await();
+
+    assertThat(ATTEMPTS).hasValue(13);
   }
 
   interface HalfBlocking {

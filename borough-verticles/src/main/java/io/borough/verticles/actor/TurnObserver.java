@@ -8,6 +8,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.service.ServiceInterface;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.data.TurnOrigin;
 import io.borough.verticles.metrics.MethodMeter;
@@ -16,7 +17,6 @@ import io.borough.verticles.metrics.MethodMeters;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -83,8 +83,8 @@ final class TurnObserver {
     } else if (kind == Kind.TASK_RESULT || actor.hasMethod(method)) {
       return true;
     }
-    Set<String> deployed = shared.rules().methods().apply(partition);
-    return deployed != null && deployed.contains(method);
+    ServiceInterface deployed = shared.rules().services().apply(partition);
+    return deployed != null && deployed.hasMethod(method);
   }
 
   /**

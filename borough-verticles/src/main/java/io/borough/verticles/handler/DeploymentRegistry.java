@@ -21,6 +21,7 @@ import io.borough.impl.schema.OldForms;
 import io.borough.impl.service.ActorCalls.ServedMethod;
 import io.borough.impl.service.DescribedActors;
 import io.borough.impl.service.ProxyRefusals;
+import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.service.ServiceSupplier;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
@@ -43,7 +44,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -384,7 +384,7 @@ public final class DeploymentRegistry {
   /** Returns what the turns of actors with these options must keep to. */
   public SendRules rulesOf(ActorOptions options) {
     return new SendRules(options.getMaxOutbox(), options.getMaxTasks(), tasks::storedNameOfUntyped, tasks::nameOf,
-        tasks::interfaceOf, this::methodsOf, this::isForOtherCode,
+        tasks::interfaceOf, this::interfaceOf, this::isForOtherCode,
         (partition, origin, context) -> oldForms.of(partition, origin, context));
   }
 
@@ -442,10 +442,10 @@ public final class DeploymentRegistry {
     }
   }
 
-  /** Returns the methods of a partition's typed service, or null when this node does not know of one. */
-  private Set<String> methodsOf(String partition) {
+  /** Returns the interface of a partition's typed service, or null when this node does not know of one. */
+  private ServiceInterface interfaceOf(String partition) {
     return find(partition) instanceof Actors actors && actors.actor() instanceof ServiceSupplier service
-        ? service.methods() : null;
+        ? ServiceInterface.of(service.service()) : null;
   }
 
   /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.borough.Borough;
 import io.borough.DeadLetter;
+import io.borough.Internal;
 import io.borough.OutboxMessage;
 import io.borough.PartitionActor;
 import io.borough.Payload;
@@ -115,6 +116,9 @@ public class MessagesTest {
   interface Diary {
     Future<Void> write(String line);
 
+    @Internal
+    Future<Void> undo();
+
     Future<Void> forward(String to, String line);
 
     Future<Void> remind(String line);
@@ -139,8 +143,13 @@ public class MessagesTest {
     }
 
     @Override
+    public Future<Void> undo() {
+      return write("undone");
+    }
+
+    @Override
     public Future<Void> forward(String to, String line) {
-      turn().send(Diary.class, to, other -> other.write(line)).onRefusal(Diary.class, me -> me.write("undone"));
+      turn().send(Diary.class, to, other -> other.write(line)).onRefusal(Diary.class, Diary::undo);
       return Future.succeededFuture();
     }
 

@@ -12,12 +12,15 @@ import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.PartitionSender;
 import io.borough.Payload;
+import io.borough.ReadTurn;
 import io.borough.StateDeclaration;
 import io.borough.Subscription;
 import io.borough.Turn;
 import io.borough.TypedChangeStream;
 import io.borough.View;
 import io.borough.ViewFunction;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.ClientRuntime;
@@ -27,12 +30,14 @@ import io.borough.impl.client.request.HandlerTraffic;
 import io.borough.impl.client.request.OrderedRequests;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.codec.ValueWarnings;
+import io.borough.impl.error.Failures;
 import io.borough.impl.flow.OrderedWriter;
 import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.log.EscapingLog;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.recording.BatchCall;
 import io.borough.impl.recording.BatchRecorder;
+import io.borough.impl.spi.TableWalks;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.Health;
@@ -139,17 +144,21 @@ public abstract class AbstractNode implements Borough, HandlerTraffic.Host {
 
   @Override
   public final Future<Payload> request(String partition, Payload request, RequestOptions requestOptions) {
-    warnOfCallFromTurn(partition);
+    try {
+      checkCallFromTurn(partition, requestOptions);
+    } catch (BoroughException e) {
+      return Future.failedFuture(e);
+    }
     return client.request(partition, request, requestOptions);
   }
 
   @Override
   public final <S, T> WriteStream<T> sink(Class<S> service, String partition, RequestOptions options,
       BiConsumer<S, List<T>> function) {
+    checkCallFromTurn(partition, options);
     BatchCall call = BatchRecorder.record(service, function);
     ServiceSink<T> sink = new ServiceSink<>(call,
         new OrderedRequests(client.vertx(), client.ticker(), client::request, partition, options));
-    warnOfCallFromTurn(partition);
     return new OrderedWriter<>(CallerContext.of(client.vertx()), client.budget().writeQueues(),
         "the sink of " + call.name() + " of " + partition, sink, ServiceSink.MAX_BATCH_ITEMS,
         ServiceSink.batchBytes(client.cluster().callsOf(partition).limits().maxBatchBytes()));
@@ -158,17 +167,28 @@ public abstract class AbstractNode implements Borough, HandlerTraffic.Host {
   @Override
   public final <I, A> Exchange<I, A> exchange(String partition, Class<I> items, Class<A> answers,
       RequestOptions options) {
-    warnOfCallFromTurn(partition);
+    checkCallFromTurn(partition, options);
     return client.exchanges().open(partition, items, answers, options);
   }
 
-  /** Only the turns of services and of actors with declared state have contexts that show them. */
-  private void warnOfCallFromTurn(String called) {
-    Turn turn = warnedOfTurn.get() ? null : Contexts.localOfType(Vertx.currentContext(), Turn.class);
-    if (turn != null && !warnedOfTurn.getAndSet(true)) {
+  /**
+   * Only the calls of services and of actors with declared state have contexts that show them. The context lends the
+   * call no principal, because a future that two turns share completes on the context of the first.
+   */
+  private void checkCallFromTurn(String called, RequestOptions options) {
+    ReadTurn turn = Contexts.localOfType(Vertx.currentContext(), ReadTurn.class);
+    if (turn == null || options == null) {
+      return;
+    } else if (turn.principal() != null && options.inheritsPrincipal()) {
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("a user's call of " + turn.partition() + " would call "
+          + called + " through Borough without a principal: use request or service of turn() or state(), or name the"
+          + " principal by RequestOptions.setPrincipal"));
+    } else if (turn instanceof TableWalks step && !options.isRead() && !step.clearsCall()) {
+      throw Failures.received(ErrorCode.UNSUPPORTED.failure("the rehearsal of a migration changes no partition"));
+    } else if (turn instanceof Turn && !warnedOfTurn.getAndSet(true)) {
       LOG.warn("A turn of " + turn.partition() + " calls " + called + " by Borough.request or Borough.service. Such a"
-          + " call lacks the turn's principal, leaves even a deposed leader, and may deadlock until its deadline: use"
-          + " the turn's own request or service. Further such calls are not logged");
+          + " call leaves even a deposed leader, and may deadlock until its deadline: use the turn's own request or"
+          + " service. Further such calls are not logged");
     }
   }
 
@@ -216,7 +236,7 @@ public abstract class AbstractNode implements Borough, HandlerTraffic.Host {
 
   @Override
   public final <T> PartitionSender<T> sender(String partition, RequestOptions options) {
-    warnOfCallFromTurn(partition);
+    checkCallFromTurn(partition, options);
     return client.bus().sender(partition, options);
   }
 

@@ -64,7 +64,14 @@ public final class RecordedCall {
 
   /** Returns the request of a call that undoes a message, as for a turn. */
   public static <S> Payload ofUndo(OutgoingMessage message, Class<S> service, Consumer<S> call) {
-    return refusing(message instanceof TurnWrites writes ? writes : null, () -> record(service, call).request());
+    return refusing(message instanceof TurnWrites writes ? writes : null,
+        () -> record(service, call).asCallback().request());
+  }
+
+  /** Returns this call. Throws {@code INVALID_ARGUMENT} if a request can make it too. */
+  RecordedCall asCallback() {
+    service.checkCallback(method().name());
+    return this;
   }
 
   /** Records something for a turn, which may be null, and has that turn fail after bad input. */

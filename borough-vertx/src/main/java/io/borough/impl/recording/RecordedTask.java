@@ -147,7 +147,7 @@ public final class RecordedTask<R> implements StartedTask<R> {
 
   /** Takes a call whose request lacks the outcome. */
   static Callback callback(RecordedCall recorded, boolean takesOutcome) {
-    Object bound = recorded.request().rawBody();
+    Object bound = recorded.asCallback().request().rawBody();
     return new Callback(recorded.method().name(), takesOutcome,
         bound == null ? Buffer.buffer() : ((JsonText) bound).bytes());
   }

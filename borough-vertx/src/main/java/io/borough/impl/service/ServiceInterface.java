@@ -7,7 +7,6 @@ import io.borough.Shared;
 import io.borough.error.ErrorCode;
 import io.borough.impl.codec.AsyncKind;
 import io.borough.impl.codec.DataObjects;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
@@ -169,6 +168,19 @@ public final class ServiceInterface {
     return internal.contains(name);
   }
 
+  /**
+   * Checks that no request can call a callback, and so report an outcome that there has not been.
+   *
+   * @param name the stored name of one of the methods
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} with the method
+   */
+  public void checkCallback(String name) {
+    if (!isInternal(name)) {
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure(type.getSimpleName() + "." + name
+          + " cannot be a callback, because every caller of the service could call it too: mark it @Internal"));
+    }
+  }
+
   public boolean hasMethod(String name) {
     return operations.containsKey(name);
   }
@@ -226,15 +238,11 @@ public final class ServiceInterface {
     String subject = "has a method " + operation.method().getName() + " whose " + role + " " + checked.getTypeName();
     AsyncKind kind = AsyncKind.of(ServiceTypes.raw(checked));
     String advised = kind == null ? null : subject + " is " + kind.noun() + ". " + kind.advice(written);
-    if (ServiceTypes.raw(checked) == Channel.class) {
+    if (ServiceTypes.raw(checked) == Channel.class || kind == AsyncKind.STREAM || kind == AsyncKind.FUTURE) {
       throw refused(advised);
     }
     try {
-      boolean marked = JsonValues.requireReadable(checked, written);
-      if (kind == AsyncKind.STREAM || kind == AsyncKind.FUTURE) { // it may have a JSON form of the application's
-        ValueWarnings.warn(type.getName() + " " + advised + ". As it is declared, it is sent as one JSON value");
-      }
-      return marked;
+      return JsonValues.requireReadable(checked, written);
     } catch (IllegalArgumentException | IllegalStateException e) {
       if (e instanceof IllegalArgumentException && !(written && operation.streams()) && hasOwnJson(checked)) {
         return false;

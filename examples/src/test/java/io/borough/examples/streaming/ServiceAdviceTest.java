@@ -55,6 +55,14 @@ class ServiceAdviceTest {
 
   interface OfMulti extends Returns<Multi<String>> {}
 
+  /** As JSON, it would arrive without its items. */
+  record Ticker(String name) implements Flow.Publisher<String> {
+    @Override
+    public void subscribe(Flow.Subscriber<? super String> subscriber) {}
+  }
+
+  interface OfTicker extends Returns<Ticker> {}
+
   interface OfEntries extends Returns<EntryStream> {}
 
   interface OfChannel extends Returns<Channel<String>> {}
@@ -87,7 +95,7 @@ class ServiceAdviceTest {
   @Test
   void eachKindHasItsAdvice() {
     assertAdvised("Vert.x's Future<T>", OfSingle.class, OfCompletable.class, OfUni.class, OfStage.class);
-    assertAdvised("Flow.Publisher<T>", OfFlowable.class, OfMulti.class, OfEntries.class);
+    assertAdvised("Flow.Publisher<T>", OfFlowable.class, OfMulti.class, OfEntries.class, OfTicker.class);
     assertAdvised("reader()", OfChannel.class, WithChannel.class);
     assertAdvised("Borough.sink", WithStream.class, WithPublisher.class, OfWriteStream.class);
     assertAdvised("Return a Future<T>", WithHandler.class);

@@ -1,6 +1,7 @@
 package io.borough.examples.tickets;
 
 import io.borough.Borough;
+import io.borough.Internal;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Shared;
@@ -56,6 +57,7 @@ public record FirstShop(Payments payments) implements Shop {
 
     Future<Void> debited();
 
+    @Internal
     Future<Void> noFunds();
 
     /** Uses the ticket, and returns whether it was valid. */

@@ -2,6 +2,7 @@ package io.borough.examples.tickets;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.borough.Borough;
+import io.borough.Internal;
 import io.borough.MethodName;
 import io.borough.Migration;
 import io.borough.Payload;
@@ -57,6 +58,7 @@ public record SecondShop(Payments payments) implements Shop {
 
     Future<Void> debited();
 
+    @Internal
     Future<Void> noFunds();
 
     Future<Boolean> admit();

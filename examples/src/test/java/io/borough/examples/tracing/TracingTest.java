@@ -6,6 +6,7 @@ import static io.opentelemetry.api.common.AttributeKey.stringKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.Internal;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Shared;
@@ -92,6 +93,9 @@ class TracingTest {
 
     Future<Void> remind();
 
+    @Internal
+    Future<Void> undo();
+
     Future<Void> tick();
 
     Future<Void> startTicking();
@@ -132,7 +136,7 @@ class TracingTest {
     @Override
     public Future<Void> transfer(String to, long cents) {
       return getRate().compose(rate -> {
-        turn().send(Account.class, to, other -> other.credit(cents)).onRefusal(Account.class, Account::remind);
+        turn().send(Account.class, to, other -> other.credit(cents)).onRefusal(Account.class, Account::undo);
         return note("transfer");
       });
     }
@@ -145,6 +149,11 @@ class TracingTest {
       turn().setTimer("remind", Duration.ofMillis(1), Account.class, Account::remind);
       turn().sendAfter(Duration.ofMillis(1), Account.class, turn().sender(), Account::tick);
       return note("credit");
+    }
+
+    @Override
+    public Future<Void> undo() {
+      return note("undo");
     }
 
     @Override
@@ -352,10 +361,10 @@ class TracingTest {
     SpanData refused = awaitSpan(trace, span -> is(span, SpanKind.CONSUMER, "account/* credit"));
     assertThat(attribute(refused, "error.type")).isEqualTo("HANDLER_REFUSED");
     assertThat(attribute(refused, "borough.refusal.reason")).isEqualTo("TOO_MUCH");
-    SpanData undone = awaitSpan(trace, span -> is(span, SpanKind.CONSUMER, "account/* remind"));
+    SpanData undone = awaitSpan(trace, span -> is(span, SpanKind.CONSUMER, "account/* undo"));
     assertThat(attribute(undone, "borough.kind")).isEqualTo("refusal");
     assertThat(undone.getParentSpanId()).isEqualTo(refused.getParentSpanId());
-    assertThat(USERS).contains(there + " remind ada");
+    assertThat(USERS).contains(there + " undo ada");
   }
 
   @Test

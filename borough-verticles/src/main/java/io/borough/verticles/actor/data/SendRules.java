@@ -4,9 +4,9 @@ import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.service.ServiceInterface;
 import io.borough.verticles.statemachine.task.TaskInterface;
 import io.vertx.core.Future;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -19,13 +19,13 @@ import java.util.function.UnaryOperator;
  * @param storedTaskNames returns the stored name of a task's function, or null when this node has no such function
  * @param taskNames returns the name that this node's code has for a stored name of tasks
  * @param taskInterfaces returns the tasks of an interface, or null when this node has not registered it
- * @param methods returns the methods of the service that this node has for a partition, or null when it knows none
+ * @param services returns the service that this node has for a partition, or null when it knows none
  * @param isForOtherCode finds whether only another version of a partition's service takes a call
  * @param oldForms finds what the actors would misread in a partition that they migrate
  */
 public record SendRules(int maxOutbox, int maxTasks, UnaryOperator<String> storedTaskNames,
     UnaryOperator<String> taskNames, Function<Class<?>, TaskInterface> taskInterfaces,
-    Function<String, Set<String>> methods, BiFunction<String, Payload, Future<Boolean>> isForOtherCode,
+    Function<String, ServiceInterface> services, BiFunction<String, Payload, Future<Boolean>> isForOtherCode,
     OldFormsSource oldForms) {
   /** Returns the stored name of a function. Throws {@code INVALID_ARGUMENT} unless this node has the function. */
   String storedTaskName(String name) {
@@ -58,10 +58,19 @@ public record SendRules(int maxOutbox, int maxTasks, UnaryOperator<String> store
     checkMethod(partition, payload.headers().get(ServiceActor.METHOD));
   }
 
+  /** Throws unless the partition's service has a method that no request can call. */
+  void checkCallback(String partition, String method) {
+    checkMethod(partition, method);
+    ServiceInterface known = services.apply(partition);
+    if (known != null) {
+      known.checkCallback(method);
+    }
+  }
+
   /** Throws what the partition's service would answer if it lacks a method. */
-  void checkMethod(String partition, String method) {
-    Set<String> known = methods.apply(partition);
-    if (known != null && (method == null || !known.contains(method))) {
+  private void checkMethod(String partition, String method) {
+    ServiceInterface known = services.apply(partition);
+    if (known != null && (method == null || !known.hasMethod(method))) {
       throw new HandlerException(501, "UNKNOWN_METHOD", "the service of partition " + partition + " has no method "
           + method + ", which the header " + ServiceActor.METHOD + " names"); // no list: it has the internal ones
     }

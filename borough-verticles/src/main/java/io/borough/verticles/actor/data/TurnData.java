@@ -268,7 +268,7 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
     @Override
     public void add(boolean ofSuccess, Callback callback) {
       use(() -> {
-        local.rules().checkMethod(partition(), callback.method());
+        local.rules().checkCallback(partition(), callback.method());
         callbacks = callbacks.with(ofSuccess, callback);
         TaskChange.Start former = change;
         change = withCallbacks();

@@ -92,7 +92,7 @@ public final class TurnOutbox {
     @Override
     public void add(boolean ofSuccess, Callback callback) {
       turn.use(() -> {
-        turn.local.rules().checkMethod(turn.partition(), callback.method());
+        turn.local.rules().checkCallback(turn.partition(), callback.method());
         question = new StoredQuestion(null, 0, question.callbacks().with(ofSuccess, callback));
         return turn.count(callback.method().length() + callback.bound().length());
       });
@@ -106,7 +106,7 @@ public final class TurnOutbox {
           throw ErrorCode.INVALID_ARGUMENT.failure("the message to " + receiver + " has its onRefusal already");
         }
         onRefusal = StoredMessage.encode(stored);
-        turn.local.rules().checkMethod(turn.partition(), undo);
+        turn.local.rules().checkCallback(turn.partition(), undo.headers().get(ServiceActor.METHOD));
         return turn.count(onRefusal.heldBytes());
       });
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.borough.Internal;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
@@ -174,6 +175,12 @@ public class PlainResultsTest {
 
     void note(long cents);
 
+    @Internal
+    void noted(long cents);
+
+    @Internal
+    long added(long cents);
+
     void start(String other);
 
     Future<Long> forward(String other);
@@ -209,9 +216,19 @@ public class PlainResultsTest {
     }
 
     @Override
+    public void noted(long cents) {
+      note(cents);
+    }
+
+    @Override
+    public long added(long cents) {
+      return add(cents);
+    }
+
+    @Override
     public void start(String other) {
-      turn().askPlain(Till.class, other, till -> till.add(100)).onSuccess(Till.class, Till::note);
-      turn().askVoid(Till.class, other, till -> till.note(1)).onSuccess(Till.class, till -> till.add(20));
+      turn().askPlain(Till.class, other, till -> till.add(100)).onSuccess(Till.class, Till::noted);
+      turn().askVoid(Till.class, other, till -> till.note(1)).onSuccess(Till.class, till -> till.added(20));
       turn().setTimer("later", Duration.ofMillis(1), Till.class, till -> till.note(3));
     }
 

@@ -4,6 +4,7 @@ import static io.borough.impl.recording.DescribedCall.plainVoid;
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.Internal;
 import io.borough.MessageFailure;
 import io.borough.ServiceActor;
 import io.borough.Turn;
@@ -49,8 +50,13 @@ class RecordedArgumentsTest {
 
     void refuse();
 
+    @Internal
+    void paid(String way, List<String> names);
+
+    @Internal
     void counted(int count, List<String> names);
 
+    @Internal
     void refused(MessageFailure failure, List<String> names);
 
     void take(List<String> names, List<Integer> items);
@@ -68,10 +74,10 @@ class RecordedArgumentsTest {
     public void recordAll() {
       Turn turn = turn();
       turn.send(Bank.class, "payroll/other", bank -> pay(bank, "message"));
-      turn.send(Bank.class, "payroll/other", Bank::refuse).onRefusal(Bank.class, bank -> pay(bank, "undo"));
+      turn.send(Bank.class, "payroll/other", Bank::refuse).onRefusal(Bank.class, bank -> pay(bank::paid, "undo"));
       turn.setTimer("soon", Duration.ZERO, Bank.class, bank -> pay(bank, "timer"));
       turn.runBlockingTask("pay", Payer.class, payer -> pay(payer, "task"))
-          .onSuccess(Bank.class, (Bank bank) -> pay(bank, "callback"));
+          .onSuccess(Bank.class, (Bank bank) -> pay(bank::paid, "callback"));
       turn.ask(Bank.class, "payroll/other", plainVoid(bank -> pay(bank, "question")));
       turn.ask(Bank.class, "payroll/other", DescribedCall.plain(Bank::count)).onSuccess(Bank.class, (bank, count) -> {
         List<String> batch = new ArrayList<>(NAMES);
@@ -93,6 +99,11 @@ class RecordedArgumentsTest {
     @Override
     public void refuse() {
       throw new HandlerException(409, "NO", "no");
+    }
+
+    @Override
+    public void paid(String way, List<String> names) {
+      payAll(way, names);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.Internal;
 import io.borough.ServiceActor;
 import io.borough.Turn;
 import io.borough.Value;
@@ -55,6 +56,7 @@ class RecordedLogicTest {
 
     int take(int count);
 
+    @Internal
     void told(boolean has);
 
     Boolean echo(Boolean answer);

@@ -1,5 +1,6 @@
 package io.borough.verticles.kit.history;
 
+import io.borough.Internal;
 import io.borough.Page;
 import io.borough.Shared;
 import io.vertx.core.Future;
@@ -14,6 +15,7 @@ public interface Ledger {
   Future<Void> credit(Payment payment);
 
   /** Takes a refused payment back. */
+  @Internal
   Future<Void> undo(Payment payment);
 
   /** Stops all changes until the partition is dropped: payments are refused, and messages fail and come again. */

@@ -1,5 +1,6 @@
 package io.borough.verticles.console;
 
+import io.borough.Internal;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Shared;
@@ -27,6 +28,9 @@ public final class DeskNode {
     Future<Void> clutter(String text);
 
     Future<Void> refuse(String text);
+
+    @Internal
+    Future<Void> undo(String text);
 
     /** Stores an order with a status, and so many lines. */
     Future<Void> order(String status, int count);
@@ -66,8 +70,13 @@ public final class DeskNode {
       turn().startTask(text, "fail", Payload.of(text));
       turn().sendAfter(Duration.ofDays(1), Desk.class, "desk/" + text, other -> other.refuse(text));
       turn().send(Desk.class, "desk/" + text + "!", other -> other.refuse(text))
-          .onRefusal(Desk.class, me -> me.refuse(text));
+          .onRefusal(Desk.class, me -> me.undo(text));
       return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> undo(String text) {
+      return refuse(text);
     }
 
     @Override

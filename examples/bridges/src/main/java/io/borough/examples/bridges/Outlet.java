@@ -36,6 +36,10 @@ public interface Outlet {
   @Internal
   Future<Void> published(Published result);
 
+  /** Starts the task anew after its final failure. */
+  @Internal
+  void failed();
+
   /** Starts the task anew if events wait. A person calls it after cancelling the task, or to end its pause. */
   void resume();
 

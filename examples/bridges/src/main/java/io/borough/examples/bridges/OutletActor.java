@@ -30,8 +30,13 @@ public final class OutletActor extends ServiceActor implements Outlet {
     if (first.get() < next.get()) {
       turn().callTask("publish", Publisher.class, Publisher::publish)
           .onSuccess(Outlet.class, Outlet::published)
-          .onFailure(Outlet.class, Outlet::resume);
+          .onFailure(Outlet.class, Outlet::failed);
     }
+  }
+
+  @Override
+  public void failed() {
+    resume();
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.borough.Borough;
+import io.borough.Internal;
 import io.borough.ServiceActor;
 import io.borough.Value;
 import io.borough.examples.bridges.Inlet.Credit;
@@ -175,8 +176,10 @@ class KafkaTest {
   public interface Payee {
     void credit(long cents);
 
+    @Internal
     void paid(long cents);
 
+    @Internal
     void failed();
   }
 

@@ -1,5 +1,6 @@
 package io.borough.workflows.impl.engine;
 
+import io.borough.Internal;
 import io.borough.Turn;
 import io.borough.workflows.Workflow;
 import io.borough.workflows.impl.RunRow;
@@ -15,6 +16,7 @@ public final class StepWork {
 
   /** Names {@link Workflow#stepEnded} for callbacks, which need an interface without type parameters. */
   interface Callbacks {
+    @Internal
     Future<Void> stepEnded(int number, long revision);
   }
 

@@ -176,7 +176,7 @@ public final class Messages implements Workload {
       OutgoingMessage message = plan.fate == Fate.UNREADABLE ? turn.sendAfter(delay, plan.to, unreadable)
           : turn.sendAfter(delay, Scripted.class, plan.to, other -> other.run(plan.script));
       if (plan.undo == Undo.ON_REFUSAL) {
-        message.onRefusal(Scripted.class, self -> self.run(plan.script));
+        message.onRefusal(Scripted.class, self -> self.refused(plan.script));
       }
     }
     return log.note(turn, new Step(order, received, turn.undelivered(), turn.partition(), turn.sender(), turn.id(),
@@ -186,11 +186,11 @@ public final class Messages implements Workload {
   private static void ask(Turn turn, Plan plan, Payload unreadable) {
     if (plan.fate == Fate.UNREADABLE || plan.script % 2 == 0) {
       turn.ask(plan.to, plan.fate == Fate.UNREADABLE ? unreadable : call("echo", JsonArray.of(plan.script)),
-          call("run", JsonArray.of(plan.script)));
+          call("refused", JsonArray.of(plan.script)));
     } else {
       turn.ask(Scripted.class, plan.to, other -> other.echo(plan.script))
           .onSuccess(Scripted.class, (self, result) -> self.succeeded(result, plan.script))
-          .onFailure(Scripted.class, (Scripted self) -> self.run(plan.script));
+          .onFailure(Scripted.class, (Scripted self) -> self.refused(plan.script));
     }
   }
 
@@ -426,7 +426,7 @@ public final class Messages implements Workload {
         turn -> turn.sendAfter(Duration.ofMillis(-1), Scripted.class, from, self -> self.run(-1)));
     scripts.assertRefused(users, from, ErrorCode.INVALID_ARGUMENT, turn -> {
       OutgoingMessage message = turn.send(Scripted.class, from, self -> self.run(-1));
-      IntStream.range(0, 2).forEach(each -> message.onRefusal(Scripted.class, self -> self.run(-1)));
+      IntStream.range(0, 2).forEach(each -> message.onRefusal(Scripted.class, self -> self.refused(-1)));
     });
     List<Step> steps = audit(users).stream().map(Run::event).toList();
     orders.check("orders of messages", steps.stream().map(Step::order).filter(order -> order != 0).toList());

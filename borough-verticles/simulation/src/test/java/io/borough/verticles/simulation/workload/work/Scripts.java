@@ -41,6 +41,9 @@ final class Scripts {
     Future<String> echo(int script);
 
     @Internal
+    Future<Void> refused(int script);
+
+    @Internal
     Future<Void> succeeded(String result, int script);
 
     @Internal
@@ -52,6 +55,11 @@ final class Scripts {
     @Override
     public Future<Void> run(int script) {
       return scripts.get(script).apply(turn());
+    }
+
+    @Override
+    public Future<Void> refused(int script) {
+      return run(script);
     }
 
     @Override

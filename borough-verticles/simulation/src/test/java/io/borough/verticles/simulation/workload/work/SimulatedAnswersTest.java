@@ -52,6 +52,7 @@ class SimulatedAnswersTest {
   }
 
   interface AskerWithCallback extends Asker {
+    @Internal
     Future<Void> answered();
   }
 
