@@ -20,6 +20,9 @@ import java.util.function.Function;
  *
  * <p>A view follows the change feed, so it lags behind the writes. It is stored in the partition {@code .view/NAME}.
  *
+ * <p>Reads of rows, totals and groups fail with {@link io.borough.error.UnavailableException} {@code VIEW_BEHIND} and
+ * the cause while the view is stuck, or has stored none of its changes for a minute. {@link #dated} reads it then.
+ *
  * <p>Thread: any. Futures complete on the caller's context, and nothing is thrown. They fail as the reads of a {@link
  * Partition} do, and with {@link io.borough.error.RejectedException} {@code NO_SUCH_VIEW} when no node has declared the
  * view, or {@code VIEW_NAME_TAKEN} when its partition holds other entries.
@@ -99,8 +102,8 @@ public interface View {
   Future<ViewGroups> groups(List<String> parts, ScanOptions options, String cursor);
 
   /**
-   * Reads a total or a page, and tells whether it is old. A view that is stuck, behind or being rebuilt keeps serving
-   * its rows, and a plain read does not show that.
+   * Reads a total or a page, and tells whether it is old. It also reads a view that is stuck or that no node keeps,
+   * whose plain reads fail.
    *
    * <pre>{@code
    * revenue.dated(view -> view.totals(List.of("open")))
@@ -110,13 +113,11 @@ public interface View {
    * <p>The call takes one read more, and the node measures the view's lag about once a second. It waits at most a
    * second for that, and does not fail because a followed shard is unavailable.
    *
-   * @param read reads from this view, which is its argument
+   * @param read reads from its argument, which is this view in any state
    * @param <T> what it reads
    * @return that result, with the view's state and lag. Fails as the read does
    */
-  default <T> Future<ViewReading<T>> dated(Function<View, Future<T>> read) {
-    return info().compose(info -> read.apply(this).map(value -> new ViewReading<>(value, info.state(), info.lag())));
-  }
+  <T> Future<ViewReading<T>> dated(Function<View, Future<T>> read);
 
   /**
    * Waits until the view has every write that was acknowledged before this call, also the writes of requests and turns.

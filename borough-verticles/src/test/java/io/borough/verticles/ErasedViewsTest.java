@@ -140,8 +140,8 @@ class ErasedViewsTest {
 
     withRows.forEach(view -> assertThat(sourcesOf(view)).as(view.name()).containsOnly(BOB));
     assertThat(await(skipping.info()).skipped()).isEqualTo(2);
-    assertThat(await(stuck.groups(List.of(), new ScanOptions(), null)).groups()).map(ViewTotals::count)
-        .containsExactly(1L);
+    assertThat(await(stuck.dated(same -> same.groups(List.of(), new ScanOptions(), null))).value().groups())
+        .map(ViewTotals::count).containsExactly(1L);
     released.complete(null);
     await(node.partition(BOB).delete(Buffer.buffer("bad")));
     put(ADA, "name", "anew");
@@ -219,7 +219,8 @@ class ErasedViewsTest {
   }
 
   private static List<String> sourcesOf(View view) {
-    return ViewWorkload.all(view, new ScanOptions()).stream().map(ViewPage.Row::partition).toList();
+    return await(view.dated(same -> ViewWorkload.list(same, new ScanOptions()))).value().stream()
+        .map(ViewPage.Row::partition).toList();
   }
 
   private static void eventually(ThrowingRunnable assertion) {

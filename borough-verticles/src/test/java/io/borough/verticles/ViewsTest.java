@@ -1,6 +1,7 @@
 package io.borough.verticles;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
 import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,6 +27,7 @@ import io.borough.ViewGroups;
 import io.borough.ViewPage;
 import io.borough.ViewRow;
 import io.borough.WriteBatch;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.async.CallerContext;
@@ -321,7 +323,10 @@ class ViewsTest {
         .containsExactly(name + "/1", KEY);
     assertThat(info.failure().message()).contains(message);
     assertThat(failureCode(view.awaitCurrent(Duration.ofMillis(20)))).isEqualTo(ErrorCode.VIEW_BEHIND);
-    assertThat(keys(view, new ScanOptions())).containsExactly("good");
+    assertThat(failure(view.list(new ScanOptions()))).returns(ErrorCode.VIEW_BEHIND, BoroughException::code)
+        .hasMessageContainingAll("stuck at an entry of " + name + "/1", message, "dated");
+    assertThat(await(view.dated(old -> old.list(new ScanOptions()))).value().rows())
+        .map(row -> row.key().toString()).containsExactly("good");
 
     await(view.awaitWrite(name + "/1", put(name + "/1", "k", "fixed"), LIMIT));
     assertThat(keys(view, new ScanOptions())).containsExactly("fixed", "good");

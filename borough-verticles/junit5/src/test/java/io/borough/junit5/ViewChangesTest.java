@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.borough.Borough;
 import io.borough.ScanOptions;
+import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.ViewPage;
 import io.borough.ViewRow;
@@ -49,7 +50,7 @@ class ViewChangesTest {
   }
 
   private static ViewPage.Row row(Borough borough) {
-    return borough.view("prices").list(new ScanOptions()).await().rows().get(0);
+    return borough.view("prices").dated(view -> view.list(new ScanOptions())).await().value().rows().get(0);
   }
 
   private static void build(BoroughCluster cluster, Function<Price, ViewRow> row) {
@@ -223,6 +224,32 @@ class ViewChangesTest {
 
     cluster.awaitDrained(PATIENCE);
     assertThat(borough.view("prices").list(new ScanOptions()).await().rows()).hasSize(2);
+  }
+
+  @Test
+  void aViewThatNoNodeKeepsIsReadUntilItHasLackedAChangeForAMinute(Borough borough, BoroughCluster cluster) {
+    build(cluster, price -> ViewRow.of("all", "a"));
+    cluster.roll(FIRST);
+    cluster.clock().advance(Duration.ofMinutes(2));
+    assertThat(borough.view("prices").list(new ScanOptions()).await().rows()).as("while it lacks nothing").hasSize(1);
+
+    store(borough, "order/2", "{\"cents\":700}");
+    cluster.clock().advance(Duration.ofMinutes(2));
+
+    Awaitility.await().atMost(PATIENCE).untilAsserted(() ->
+        assertThatThrownBy(() -> borough.view("prices").list(new ScanOptions()).await())
+            .hasMessageContainingAll("no node keeps", "dated"));
+    assertThat(row(borough).partition()).isEqualTo("order/1");
+  }
+
+  @Test
+  void aNodeThatDeclaresOtherPartitionsInTheSameVersionGetsNoRows(BoroughCluster cluster) {
+    build(cluster, price -> ViewRow.of("all", "a"));
+    cluster.roll(FIRST);
+
+    View view = cluster.node(0).borough().view("prices", 1, "cart/*", (partition, entry) -> List.of());
+
+    assertThatThrownBy(() -> view.list(new ScanOptions()).await()).hasMessageContaining("raise the version");
   }
 
   // A node of the previous code may keep the view while newer nodes migrate partitions.

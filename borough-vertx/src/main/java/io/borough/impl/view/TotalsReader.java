@@ -29,12 +29,19 @@ record TotalsReader(long generation, TotalsShape shape) {
     }
   }
 
-  /** Reads a total together with the head. Completes with null when the head serves another generation. */
-  Future<ViewTotals> totals(ViewStore store, Buffer prefix) {
+  /**
+   * Reads a total together with the head. Completes with null when the head serves another generation.
+   *
+   * @param serves judges the head, and gives false if the total has to be read again
+   */
+  Future<ViewTotals> totals(ViewStore store, Buffer prefix, Function<ViewHead, Future<Boolean>> serves) {
     return store.partition()
         .getEntries(List.of(ViewLayout.HEAD, ViewLayout.totalKey(generation, shape.depthOf(prefix), prefix)))
-        .map(found -> found.get(0) == null || !equals(of(store.decode(found.get(0)))) ? null
-            : shape.totalsOf(prefix, found.get(1) == null ? null : found.get(1).value()));
+        .compose(found -> {
+          ViewHead head = found.get(0) == null ? null : store.decode(found.get(0));
+          return !equals(of(head)) ? Future.<ViewTotals>succeededFuture() : serves.apply(head).map(served ->
+              served ? shape.totalsOf(prefix, found.get(1) == null ? null : found.get(1).value()) : null);
+        });
   }
 
   /** Reads a page of groups. Completes with null when the head serves another generation. */

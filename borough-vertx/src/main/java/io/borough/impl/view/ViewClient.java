@@ -22,6 +22,8 @@ import java.util.function.Function;
 /** Reads a view from its partition, on any node. Thread: any; each call runs on its caller's context. */
 final class ViewClient implements View {
   private static final Duration CURRENT_LAG = Duration.ofSeconds(2); // a change's time may be off by one
+  private static final Duration UNKEPT_LAG = Duration.ofMinutes(1); // far above a takeover
+  private static final long KEEPER_WAIT_MS = 2_000; // for a keeper that has just started
   private static final Duration LONGEST_WAIT = Duration.ofDays(365);
 
   private final Views views;
@@ -29,8 +31,20 @@ final class ViewClient implements View {
   private final String name;
   private final long timeoutMs;
   private final ViewStore store;
+  private final boolean isDated; // whether the reader also gets the age of what it reads
+
+  /** One read, through all its attempts. */
+  private final class Call {
+    private final Deadline deadline = requestDeadline();
+    private boolean hasMetKeeper; // then an old head only shows that the clocks differ
+  }
 
   ViewClient(Views views, ViewHost host, String name, long timeoutMs) {
+    this(views, host, name, timeoutMs, false);
+  }
+
+  private ViewClient(Views views, ViewHost host, String name, long timeoutMs, boolean isDated) {
+    this.isDated = isDated;
     this.timeoutMs = timeoutMs;
     this.views = views;
     this.host = host;
@@ -62,17 +76,49 @@ final class ViewClient implements View {
       ViewPager.check(options);
       Buffer after = ViewPager.positionOf(cursor, position -> ViewLayout.isPosition(position)
           && ViewLayout.ROW_PREFIX_BYTES + position.length() <= host.options().getMaxKeyBytes());
-      return read(context, options, after, requestDeadline());
+      return read(context, options, after, new Call());
     });
   }
 
-  private Future<ViewPage> read(Context context, ScanOptions options, Buffer after, Deadline deadline) {
-    return new ViewWait(host, name, store, context, deadline).forRows(() -> views.keptVersion(name) > 0)
+  private Future<ViewPage> read(Context context, ScanOptions options, Buffer after, Call call) {
+    return new ViewWait(host, name, store, context, call.deadline).forRows(() -> views.keptVersion(name) > 0)
         .compose(head -> views.checkRows(name, head, context, timeoutMs / 4).map(head))
-        .compose(head -> page(head.builds().served(), options, after).compose(page -> !page.rows().isEmpty()
-            ? Future.succeededFuture(page) // a switch removes all rows of a generation at once
-            : store.head().compose(later -> later != null && later.builds().served() == head.builds().served()
-                ? Future.succeededFuture(page) : read(context, options, after, deadline))));
+        .compose(head -> serves(head, context, call).compose(served -> served ? page(head, options, after)
+            : Future.<ViewPage>succeededFuture()))
+        .compose(page -> page != null ? Future.succeededFuture(page) : read(context, options, after, call));
+  }
+
+  /**
+   * Fails if the rows of a head are a part that the reader would take for the whole.
+   *
+   * @return false when the head has to be read again
+   */
+  private Future<Boolean> serves(ViewHead head, Context context, Call call) {
+    if (views.declaresOtherwise(name, head)) {
+      return Future.failedFuture(ViewDeclaration.invalid("the view " + name + " is stored in the version "
+          + head.version() + " with other partitions, keys or totals than this node declares; raise the version"));
+    } else if (isDated) {
+      return Future.succeededFuture(true);
+    } else if (head.failure() != null) {
+      return Future.failedFuture(ViewWait.halted(name, ViewWait.whyStuck(head)));
+    }
+    RecentLags lags = views.lags();
+    if (call.hasMetKeeper || head.isBuilding() || lags == null || since(head.timeMs()).compareTo(UNKEPT_LAG) < 0) {
+      return Future.succeededFuture(true);
+    }
+    // An idle view is not written either, so only a measured lag counts.
+    return lags.of(head, Duration.ZERO, context, timeoutMs / 4, own -> lagOf(head, own, host.requestDeadline()))
+        .compose(lag -> lag.compareTo(UNKEPT_LAG) < 0 ? Future.succeededFuture(true)
+            : new ViewWait(host, name, store, context,
+                Deadline.after(host.ticker(), Math.min(KEEPER_WAIT_MS, call.deadline.remainingMs())))
+                .forKeeper(head).onSuccess(kept -> call.hasMetKeeper = true).map(false));
+  }
+
+  /** Completes with null when a build has replaced the head's rows, which it removes all at once. */
+  private Future<ViewPage> page(ViewHead head, ScanOptions options, Buffer after) {
+    long generation = head.builds().served();
+    return page(generation, options, after).compose(page -> !page.rows().isEmpty() ? Future.succeededFuture(page)
+        : store.head().map(later -> later != null && later.builds().served() == generation ? page : null));
   }
 
   private Future<ViewPage> page(long generation, ScanOptions options, Buffer after) {
@@ -93,14 +139,15 @@ final class ViewClient implements View {
 
   /** A remembered reader may be of a former version, so only the served one can refuse a prefix. */
   private Future<ViewTotals> totals(Function<TotalsShape, Buffer> prefix) {
-    Function<TotalsReader, Future<ViewTotals>> read = reader -> reader.totals(store, reader.prefix(prefix));
     return views.call(context -> {
-      Deadline deadline = requestDeadline();
+      Call call = new Call();
+      Function<TotalsReader, Future<ViewTotals>> read =
+          reader -> reader.totals(store, reader.prefix(prefix), head -> serves(head, context, call));
       return Future.succeededFuture(views.lastReader(name))
           .compose(last -> last == null ? Future.<ViewTotals>succeededFuture() : read.apply(last))
           .transform(first -> first.result() != null ? Future.succeededFuture(first.result())
               : first.failed() && !(first.cause() instanceof RejectedException) ? Future.failedFuture(first.cause())
-              : readServed(context, deadline, read));
+              : readServed(context, call, read));
     });
   }
 
@@ -118,16 +165,17 @@ final class ViewClient implements View {
     ScanOptions options = given == null ? null : new ScanOptions(given);
     return views.call(context -> {
       ViewPager.check(options);
-      return readServed(context, requestDeadline(),
+      return readServed(context, new Call(),
           reader -> reader.groups(store, reader.prefix(prefix), options, cursor));
     });
   }
 
   /** Repeats a read that completes with null, because a build has replaced its generation. */
-  private <T> Future<T> readServed(Context context, Deadline deadline, Function<TotalsReader, Future<T>> read) {
-    return new ViewWait(host, name, store, context, deadline).forTotals(() -> views.keptVersion(name))
-        .compose(head -> read.apply(views.remember(name, TotalsReader.of(head))))
-        .compose(result -> result != null ? Future.succeededFuture(result) : readServed(context, deadline, read));
+  private <T> Future<T> readServed(Context context, Call call, Function<TotalsReader, Future<T>> read) {
+    return new ViewWait(host, name, store, context, call.deadline).forTotals(() -> views.keptVersion(name))
+        .compose(head -> serves(head, context, call).compose(served ->
+            served ? read.apply(views.remember(name, TotalsReader.of(head))) : Future.<T>succeededFuture()))
+        .compose(result -> result != null ? Future.succeededFuture(result) : readServed(context, call, read));
   }
 
   private static Function<TotalsShape, Buffer> given(Buffer prefix) {
@@ -188,11 +236,12 @@ final class ViewClient implements View {
       if (read == null) {
         throw ViewDeclaration.invalid("the function that reads the view is null");
       }
+      View dated = new ViewClient(views, host, name, timeoutMs, true);
       // The state comes first, so that the value is at least as new. A read that waits for the first build is newer.
       Future<ViewHead> before = RecentLags.orNull(store.head(), context, timeoutMs / 4);
       return before.compose(head -> head != null && head.builds().served() != ViewHead.NONE
-          ? recentInfo(head, context).compose(info -> read.apply(this).map(value -> readingOf(value, info)))
-          : read.apply(this).compose(value -> store.head().compose(built -> built == null
+          ? recentInfo(head, context).compose(info -> read.apply(dated).map(value -> readingOf(value, info)))
+          : read.apply(dated).compose(value -> store.head().compose(built -> built == null
               ? Future.failedFuture(ViewWait.absent(name))
               : recentInfo(built, context).map(info -> readingOf(value, info)))));
     });

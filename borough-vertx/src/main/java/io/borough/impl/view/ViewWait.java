@@ -83,6 +83,14 @@ final class ViewWait {
         : hasWrites(head, partition, revision)).mapEmpty();
   }
 
+  /** Waits until a keeper goes on from a head that has long lacked changes. */
+  Future<ViewHead> forKeeper(ViewHead old) {
+    return until(head -> Future.succeededFuture(head == null || head.isBuilding() || head.timeMs() != old.timeMs()))
+        .recover(cause -> Future.failedFuture(!ViewStore.has(cause, ErrorCode.VIEW_BEHIND) ? cause
+            : halted(name, "it has stored no change for over a minute: no node keeps its version " + old.version()
+                + ", or its function hangs")));
+  }
+
   private Future<Boolean> hasWrites(ViewHead head, String partition, long revision) {
     if (partition != null && !head.scope().includes(partition)) {
       throw ViewDeclaration.invalid("the view " + name + " does not follow the partition " + partition);
@@ -144,13 +152,22 @@ final class ViewWait {
     if (answered && seen == null) {
       return absent(name);
     }
-    String reason = seen != null && seen.failure() != null
-        ? "it is stuck at an entry of " + seen.failure().partition() + ": " + seen.failure().message()
+    String reason = seen != null && seen.failure() != null ? whyStuck(seen)
         : lastFailure != null ? Failures.messageOf(lastFailure)
         : seen == null ? "its partition did not answer"
         : seen.isBuilding() ? "the node " + seen.node() + " is building it"
         : "the node " + seen.node() + " has not stored the changes yet";
     return ErrorCode.VIEW_BEHIND.failure("the view " + name + " did not catch up in time: " + reason);
+  }
+
+  static String whyStuck(ViewHead head) {
+    return "it is stuck at an entry of " + head.failure().partition() + ": " + head.failure().message();
+  }
+
+  /** Returns the failure of a plain read of a view whose rows have stopped following its partitions. */
+  static BoroughException halted(String name, String reason) {
+    return Failures.received(ErrorCode.VIEW_BEHIND.failure(
+        "the view " + name + " lacks rows, so only a dated read gets the others; " + reason));
   }
 
   /** Returns whether a feed has failed because of the stored cursor, which the follower is going to replace. */

@@ -255,6 +255,12 @@ public final class Views {
     return each == null || each.resigned().get() ? 0 : each.view().version();
   }
 
+  /** Returns whether this node has declared a head's version with other partitions, keys or totals. */
+  boolean declaresOtherwise(String name, ViewHead head) {
+    Declared each = declared.get(name);
+    return each != null && each.view().version() == head.version() && !each.view().scope().equals(head.scope());
+  }
+
   /** Returns the reader that has last read a view's totals, or null. Its generation may no longer be served. */
   TotalsReader lastReader(String name) {
     return readers.get(name);

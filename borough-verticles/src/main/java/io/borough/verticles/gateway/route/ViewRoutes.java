@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -89,7 +90,7 @@ public final class ViewRoutes {
 
   void totals(HttpExchange exchange, PartitionRoutes.Target target) {
     List<String> group = Objects.requireNonNullElse(target.parameters().group(), List.of());
-    afterWait(exchange, target, () -> viewOf(exchange, target).totals(group),
+    afterWait(exchange, target, view -> view.totals(group),
         read -> answer(exchange, read.get().map(totals -> ViewJson.of(totals, ViewJson::of).toBuffer())));
   }
 
@@ -98,16 +99,16 @@ public final class ViewRoutes {
     List<String> group = Objects.requireNonNullElse(parameters.group(), List.of());
     ScanOptions options = pageOf(parameters);
     String cursor = parameters.text("cursor");
-    afterWait(exchange, target, () -> groups(exchange, target, group, options, cursor), read -> inRoom(exchange, read,
+    afterWait(exchange, target, view -> groups(view, target, group, options, cursor), read -> inRoom(exchange, read,
         page -> responses.send(exchange, HttpResponses.JSON, ViewJson.of(page, ViewJson::of).toBuffer())));
   }
 
   /** A whole key has an empty page, because a client learns only from a page how many parts the key has. */
-  private Future<ViewGroups> groups(HttpExchange exchange, PartitionRoutes.Target target, List<String> group,
+  private Future<ViewGroups> groups(View view, PartitionRoutes.Target target, List<String> group,
       ScanOptions options, String cursor) {
     return keysOf(target).compose(keys -> group.isEmpty() || group.size() != keys.names().size()
-        ? viewOf(exchange, target).groups(group, options, cursor)
-        : viewOf(exchange, target).totals(group).map(valid -> new ViewGroups(keys.names(), List.of(), false, null)));
+        ? view.groups(group, options, cursor)
+        : view.totals(group).map(valid -> new ViewGroups(keys.names(), List.of(), false, null)));
   }
 
   void rows(HttpExchange exchange, PartitionRoutes.Target target) {
@@ -119,16 +120,16 @@ public final class ViewRoutes {
     if (group != null && !group.isEmpty() && options.getPrefix() != null) {
       throw ErrorCode.INVALID_ARGUMENT.failure("give either group or prefix");
     }
-    afterWait(exchange, target, () -> rows(exchange, target, group, options, cursor),
+    afterWait(exchange, target, view -> rows(view, target, group, options, cursor),
         read -> inRoom(exchange, read, rows -> send(exchange, rows, encoding)));
   }
 
   /** Reads a page, with the parts of its keys unless the group is null. */
-  private Future<Rows> rows(HttpExchange exchange, PartitionRoutes.Target target, List<String> group,
+  private Future<Rows> rows(View view, PartitionRoutes.Target target, List<String> group,
       ScanOptions options, String cursor) {
     Future<ScanOptions> narrowed = group == null || group.isEmpty() ? Future.succeededFuture(options)
-        : viewOf(exchange, target).totals(group).map(totals -> options.setPrefix(totals.key()));
-    return narrowed.compose(range -> viewOf(exchange, target).list(range, cursor))
+        : view.totals(group).map(totals -> options.setPrefix(totals.key()));
+    return narrowed.compose(range -> view.list(range, cursor))
         .compose(page -> (group == null ? Future.succeededFuture(KeyParts.UNKNOWN) : keysOf(target))
             .map(keys -> new Rows(page, keys)));
   }
@@ -148,10 +149,11 @@ public final class ViewRoutes {
    *
    * @param answer takes the read, which also tells the age of its result
    */
-  private <T> void afterWait(HttpExchange exchange, PartitionRoutes.Target target, Supplier<Future<T>> read,
+  private <T> void afterWait(HttpExchange exchange, PartitionRoutes.Target target, Function<View, Future<T>> read,
       Consumer<Supplier<Future<ViewReading<T>>>> answer) {
     QueryParameters parameters = target.parameters();
     boolean waits = parameters.waits();
+    boolean dated = parameters.dated();
     String partition = parameters.text("partition");
     Long revision = parameters.revision();
     parameters.end();
@@ -164,8 +166,11 @@ public final class ViewRoutes {
         : partition != null ? view.awaitWrite(partition, revision, timeout) : Future.succeededFuture();
     awaited.onFailure(exchange::fail).onSuccess(current -> {
       if (exchange.isOpen()) {
-        answer.accept(() -> waits ? read.get().map(ViewRoutes::current)
-            : viewOf(exchange, target).dated(same -> read.get()));
+        answer.accept(() -> {
+          View plain = viewOf(exchange, target);
+          return waits && !dated ? read.apply(plain).map(ViewRoutes::current)
+              : plain.dated(inAnyState -> read.apply(dated ? inAnyState : plain));
+        });
       }
     });
   }

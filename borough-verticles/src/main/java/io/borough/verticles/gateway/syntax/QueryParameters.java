@@ -188,6 +188,16 @@ public final class QueryParameters {
     return flag("exact", false);
   }
 
+  /** Returns whether an import may fill a partition that has been erased. */
+  public boolean force() {
+    return flag("force", false);
+  }
+
+  /** Returns whether a view is read also when its rows have stopped following its partitions. */
+  public boolean dated() {
+    return flag("dated", false);
+  }
+
   /** Returns whether the greatest key comes first. */
   public boolean reverse() {
     return flag("reverse", false);

@@ -64,7 +64,11 @@ public final class Tallies {
    * @return whether they were compared
    */
   public static Future<Boolean> compare(Borough node, String name) {
-    View view = node.view(name);
+    return compare(node, node.view(name));
+  }
+
+  /** Compares likewise, through a view that may be the argument of a dated read. */
+  public static Future<Boolean> compare(Borough node, View view) {
     return stamp(node, view).compose(before -> ViewWorkload.list(view, new ScanOptions()).compose(rows -> {
       List<ViewTotals> expected = new ArrayList<>();
       List<Future<List<ViewTotals>>> reads = new ArrayList<>();
@@ -82,7 +86,7 @@ public final class Tallies {
       }
       return Future.all(reads).compose(all -> stamp(node, view)).map(after -> {
         if (after.equals(before)) {
-          assertThat(reads.stream().flatMap(read -> read.result().stream())).as("the totals of the view %s", name)
+          assertThat(reads.stream().flatMap(read -> read.result().stream())).as("the totals of %s", view)
               .containsExactlyElementsOf(expected);
         }
         return after.equals(before);

@@ -37,7 +37,7 @@ function trail(page) {
 
 function read(page, route, query) {
   return json(['views', page.view, route],
-    { query: { group: JSON.stringify(page.parts), ...query }, signal: page.signal });
+    { query: { group: JSON.stringify(page.parts), dated: 'true', ...query }, signal: page.signal });
 }
 
 /** A sum is missing when a new version of the view was served between two requests. */

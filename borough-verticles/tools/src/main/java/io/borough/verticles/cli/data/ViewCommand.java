@@ -40,6 +40,9 @@ public final class ViewCommand extends ClientCommand {
   @Option(names = "--wait", description = "First waits until the view includes all earlier writes.")
   private boolean waits;
 
+  @Option(names = "--dated", description = "Also reads a view that is stuck or that no node keeps, with its age.")
+  private boolean dated;
+
   @Option(names = "--limit", paramLabel = "N", description = "The maximum number of groups or rows; 1000 by default.")
   private int limit = View.MAX_PAGE_ROWS;
 
@@ -110,7 +113,7 @@ public final class ViewCommand extends ClientCommand {
   private RequestUri uri(String route, boolean waiting) {
     return withTimeout(RequestUri.of("/views").segment(name.getBytes(UTF_8)).segment(route.getBytes(UTF_8)))
         .parameter("group", new JsonArray(group).encode()).parameter("wait", waiting).parameter("prefix", prefix)
-        .parameter("encoding", rows ? encoding.parameter() : null);
+        .parameter("dated", dated ? "true" : null).parameter("encoding", rows ? encoding.parameter() : null);
   }
 
   private JsonObject get(GatewayClient gateway, RequestUri uri) throws IOException, CommandException {

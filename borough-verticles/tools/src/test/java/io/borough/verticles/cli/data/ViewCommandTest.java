@@ -125,7 +125,7 @@ class ViewCommandTest {
   }
 
   @Test
-  void whatAStuckViewServesSaysThatItIsOld() {
+  void aStuckViewIsReadOnlyWithItsAge() {
     ViewFunction numbered = (partition, entry) -> List.of(ViewRow.of(new Numbered(entry.value().getInt(0)), ""));
     View view = node.view("stuck", 1, "stuck/*", numbered.withTotals(Numbered.class));
     await(node.partition("stuck/1").put(Buffer.buffer("k"), Buffer.buffer().appendInt(7)));
@@ -133,14 +133,19 @@ class ViewCommandTest {
     await(node.partition("stuck/2").put(Buffer.buffer("k"), Buffer.buffer()));
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> await(view.info()).failure() != null);
 
-    for (String route : List.of("totals?group=7", "groups?limit=1", "rows?limit=1")) {
-      JsonObject stale = new JsonObject(get("stuck/" + route).body()).getJsonObject("stale");
+    for (String route : List.of("totals?group=7", "groups?limit=1", "groups?group=7", "rows?limit=1", "rows?group=7")) {
+      assertThat(get("stuck/" + route).body()).as(route).contains("VIEW_BEHIND", "stuck at an entry of stuck/2");
+      JsonObject stale = new JsonObject(get("stuck/" + route + "&dated").body()).getJsonObject("stale");
       assertThat(stale.getString("state")).as(route).isEqualTo("STUCK");
       assertThat(stale.getLong("lagMs")).as(route).isNotNegative();
     }
-    assertThat(run("stuck").err()).contains("warning: this is old: the view is STUCK");
-    assertThat(run("stuck", "--rows").err()).contains("the view is STUCK");
-    assertThat(new JsonObject(run("stuck", "-o", "json").out()).getJsonObject("stale")).isNotNull();
+    assertThat(List.of(run("stuck"), run("stuck", "--rows"))).allSatisfy(run -> {
+      assertThat(run).returns("", Run::out).returns(ExitCodes.FAILED, Run::exitCode);
+      assertThat(run.err()).contains("stuck at an entry of stuck/2", "dated");
+    });
+    assertThat(run("stuck", "--dated").err()).contains("warning: this is old: the view is STUCK");
+    assertThat(run("stuck", "--dated", "--rows").err()).contains("the view is STUCK");
+    assertThat(new JsonObject(run("stuck", "--dated", "-o", "json").out()).getJsonObject("stale")).isNotNull();
 
     await(node.partition("stuck/2").drop());
     assertThat(run("stuck", "--rows", "--wait")).returns("", Run::err).returns(ExitCodes.DONE, Run::exitCode);

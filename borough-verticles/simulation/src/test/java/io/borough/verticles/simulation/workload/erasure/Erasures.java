@@ -11,6 +11,7 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.ViewFunction;
+import io.borough.ViewReading;
 import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -289,9 +290,10 @@ public final class Erasures implements Workload {
 
   private Future<Set<Secret>> listRows(Borough node, ToLongFunction<Customer> erasedAt) {
     Function<Stream<String>, Set<Secret>> check = expectNone("the view", erasedAt);
-    return ViewWorkload.list(node.view(VIEW), new ScanOptions())
+    return node.view(VIEW).dated(view -> ViewWorkload.list(view, new ScanOptions()) // it may be stuck
         .map(rows -> check.apply(rows.stream().map(row -> row.key() + " " + row.value())))
-        .compose(found -> hasTotals ? Tallies.compare(node, VIEW).map(found) : Future.succeededFuture(found));
+        .compose(found -> hasTotals ? Tallies.compare(node, view).map(found) : Future.succeededFuture(found)))
+        .map(ViewReading::value);
   }
 
   private Future<Void> renewCursor(Borough node) {
