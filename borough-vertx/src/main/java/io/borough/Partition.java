@@ -506,7 +506,8 @@ public interface Partition {
    *
    * <p>Reads only as fast as the stream takes bytes, so the deadline holds for each page, and not for the call. Fails
    * as a {@link #scan} does, and with the stream's failure as it is. The last line is written only when all others were
-   * read, and an import refuses lines without it.
+   * read, and an import refuses lines without it. A partition that has nothing, as one of a mistyped name, fails with
+   * {@link io.borough.error.RejectedException} {@code NOT_FOUND} before any line.
    *
    * @param out ended after the last line; left open after a failure
    * @return completes when the stream has ended
@@ -521,11 +522,15 @@ public interface Partition {
    * <p><b>Up to {@code maxBatchBytes}</b> of keys, values and timers, counted as in a batch, are one write after the
    * stream's end. It replaces the partition as if by {@link #drop} first, and takes effect whole or not at all.
    *
-   * <p><b>A larger import</b> is not atomic. It fails with {@code PARTITION_NOT_EMPTY} unless the partition has no
-   * entries, timers or tasks. Until its last write the partition has a timer {@code borough.import}, and none of its
-   * timers runs; reads, requests and messages are not held back. Any failure after the first write is {@link
-   * io.borough.error.UnknownOutcomeException} {@code IMPORT_INCOMPLETE}, whose message says how far the import came:
-   * drop the partition, and import again.
+   * <p><b>A larger import</b> takes several writes. It fails with {@code PARTITION_NOT_EMPTY} unless the partition has
+   * no entries, timers or tasks. Until its last write the partition has a timer {@code borough.import}, and its reads,
+   * writes, requests, messages and timers wait. Any failure after the first write is {@link
+   * io.borough.error.UnknownOutcomeException} {@code IMPORT_INCOMPLETE}, whose message says how far the import came.
+   * Calls then fail with {@code UNAVAILABLE} at their deadlines, until you drop the partition and import again.
+   *
+   * <p>An export without entries and timers fails with {@code PARTITION_NOT_EMPTY} instead of emptying the partition.
+   * An import into a partition that has been {@linkplain Admin#erase erased} fails with {@code ERASED}: see {@link
+   * #importOverErasure}.
    *
    * <p><b>A rewind's undo file</b> also sets the principals of timers, so import only files that you trust. It
    * writes only what differs, and needs no empty partition. It cancels only the tasks that began after the file was
@@ -542,6 +547,15 @@ public interface Partition {
    * @return what the export holds, with the entries that have expired since
    */
   Future<ExportInfo> importFrom(ReadStream<Buffer> in);
+
+  /**
+   * Imports as {@link #importFrom} does, also into a partition that has been erased. An export does not say when it was
+   * made, so the caller must know that it has none of the erased data.
+   *
+   * @param in as for {@link #importFrom}
+   * @return what the export holds
+   */
+  Future<ExportInfo> importOverErasure(ReadStream<Buffer> in);
 
   /**
    * Estimates the disk space of a range, without reading the range.

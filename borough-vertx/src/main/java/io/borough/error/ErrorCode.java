@@ -54,7 +54,7 @@ public enum ErrorCode {
   PAYLOAD_TOO_LARGE(105),
   /** A partition's name is not UTF-8 of 1 to 512 bytes. */
   NAME_INVALID(106),
-  /** There is no such key, node, shard or dead letter. */
+  /** There is no such key, node, shard or dead letter, or a partition has nothing to export. */
   NOT_FOUND(107),
   /** The gateway has no such path. */
   NO_SUCH_ROUTE(108),
@@ -130,7 +130,10 @@ public enum ErrorCode {
   VIEW_NAME_TAKEN(141),
   /** A deployment would misread stored state or strand pending work, and has not served. */
   INCOMPATIBLE_SCHEMA(142),
-  /** The request took effect before, and its stored reply was erased with its partition. It has not run again. */
+  /**
+   * The request took effect before, and its stored reply was erased with its partition, so it has not run again. Or an
+   * import may bring erased data back.
+   */
   ERASED(143),
   /** The view is declared without totals. */
   NO_TOTALS(144),
@@ -169,7 +172,7 @@ public enum ErrorCode {
   SESSION_EXPIRED(213),
   /** The partition belongs to another shard than the request was sent to: the caller's ring was old. */
   PARTITION_MOVED(214),
-  /** A view did not get the awaited writes, or its first rows, in time. */
+  /** A view is stuck or not kept, or did not get the awaited writes or its first rows in time. */
   VIEW_BEHIND(215),
 
   // 3xx unknown outcome: a write may have happened; read before sending it again

@@ -130,9 +130,10 @@ class MigrationsTest {
     await(() -> {
       String answer = borough.request("hall/importing", Payload.of(""),
           new RequestOptions().setRead(true).setTimeoutMs(300)).map("served").otherwise(Throwable::getMessage).await();
-      assertThat(Hall.versionOf(borough, "hall/importing")).isEqualTo("null");
       return answer.contains("the import into partition hall/importing has not ended");
     });
+    borough.partition("hall/importing").cancelTimer("borough.import").await();
+    assertThat(Hall.versionOf(borough, "hall/importing")).isEqualTo("null");
     repair("hall/importing");
   }
 

@@ -74,8 +74,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
   /** Makes an actor and calls it. It may be called again after the load was stopped. */
   Future<Void> run(Load first) {
     load = first;
-    return pipeline.requireNoImport(call.request()) // the entries that are still to come would not be migrated
-        .compose(whole -> shared.rules().oldForms().of(partition, from.originVersion(), shared.context()))
+    return shared.rules().oldForms().of(partition, from.originVersion(), shared.context())
         .compose(known -> {
           forms = known;
           return attempt();

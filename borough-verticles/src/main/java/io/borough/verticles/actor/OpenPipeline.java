@@ -359,11 +359,6 @@ final class OpenPipeline {
         .map(ReadReply::found);
   }
 
-  /** Fails with {@code UNAVAILABLE} while the partition has only a part of an import, as each read of timers does. */
-  Future<Void> requireNoImport(TurnRequest request) {
-    return storedTimers(List.of(), request).mapEmpty();
-  }
-
   /** Returns whether no write that is on its way changes the task with this key. */
   boolean isTaskStored(String key) {
     return lastWrite.succeeded() || !changedTasks.contains(key);

@@ -159,6 +159,9 @@ public interface ShardStore {
   /** Returns the erasures that are not complete, by ascending revision. Any thread. */
   List<OpenErasure> erasures();
 
+  /** Returns whether a partition has a part of an import. Any thread. */
+  boolean isImporting(String partition);
+
   /** Returns whether a write would change nothing now, because it has a result or its session is gone. Any thread. */
   boolean isSettled(WriteId id);
 

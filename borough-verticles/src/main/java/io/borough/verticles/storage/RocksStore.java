@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.command.erasure.OpenErasure;
 import io.borough.impl.command.outbox.MessageHold;
@@ -27,6 +28,7 @@ import io.borough.verticles.statemachine.outbox.OutboxTotals;
 import io.borough.verticles.statemachine.task.QueueChanges;
 import io.borough.verticles.statemachine.task.TaskTotals;
 import io.borough.verticles.storage.apply.EntryApplier;
+import io.borough.verticles.storage.apply.OpenImports;
 import io.borough.verticles.storage.apply.SessionTable;
 import io.borough.verticles.storage.apply.StoreMemory;
 import io.borough.verticles.storage.batch.ExpiryIndex;
@@ -374,6 +376,22 @@ public final class RocksStore implements OutboxStore, TimerQueries.Store, FeedQu
 
   Arc searchArc() {
     return memory().erasures().searchArc();
+  }
+
+  @Override
+  public boolean isImporting(String partition) {
+    return memory().imports().has(partition);
+  }
+
+  /**
+   * Throws if a read that has just ended may have met a part of an import.
+   *
+   * @param since the moment before the read, which is of the former database if a snapshot was installed meanwhile
+   */
+  void ensureWhole(String partition, OpenImports.Since since) {
+    if (since.includes(partition) || isImporting(partition)) {
+      throw ImportFlag.unfinished(partition);
+    }
   }
 
   @Override

@@ -25,6 +25,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.storage.apply.OpenImports;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.query.PartitionQueries;
 import io.borough.verticles.storage.query.QueryTable;
@@ -80,8 +81,10 @@ final class StoreQueries {
         if (read.keys().size() > 1) {
           List<byte[]> wanted = read.keys().stream().map(key -> KeyLayout.key(prefix, key)).toList();
           RocksStore store = store(shard);
+          OpenImports.Since since = store.memory().imports().now();
           List<ReadResult> found = store.reads().getMany(wanted, bounds);
           store.ensureHeld(wanted.get(0));
+          store.ensureWhole(read.partition(), since);
           inbound.reply(new ReadReply(found));
         } else {
           if (!read.keys().isEmpty()) {
@@ -93,7 +96,8 @@ final class StoreQueries {
     }
     try {
       RocksStore store = store(shard);
-      answer(store, asked, keys, store.reads().getEach(keys));
+      OpenImports.Since since = store.memory().imports().now();
+      answer(store, since, asked, keys, store.reads().getEach(keys));
     } catch (RuntimeException e) {
       asked.forEach(inbound -> fail(inbound, e));
     }
@@ -113,14 +117,15 @@ final class StoreQueries {
     }
   }
 
-  private static void answer(
-      RocksStore store, List<Inbound<ReadRequest>> asked, List<byte[]> keys, List<ReadResult> found) {
+  private static void answer(RocksStore store, OpenImports.Since since, List<Inbound<ReadRequest>> asked,
+      List<byte[]> keys, List<ReadResult> found) {
     int next = 0;
     for (Inbound<ReadRequest> inbound : asked) {
       int end = next + inbound.message().keys().size(); // one key, or none
       try {
         if (next < end) {
           store.ensureHeld(keys.get(next));
+          store.ensureWhole(inbound.message().partition(), since);
         }
         inbound.reply(new ReadReply(next < end ? List.of(found.get(next)) : List.of()));
       } catch (UnavailableException e) { // fails this read alone
@@ -149,13 +154,15 @@ final class StoreQueries {
   /** Opens a scan and answers with its first page. */
   void openScan(Inbound<ScanOpen> inbound) {
     ScanOpen request = inbound.message();
-    open(inbound, request.shard(), request.partition(), store -> stores.scans().open(store, request, inbound.from()));
+    open(inbound, request.shard(), request.partition(), !request.asItIs(),
+        store -> stores.scans().open(store, request, inbound.from()));
   }
 
   /** Opens an export and answers with its first page. */
   void openExport(Inbound<ExportOpen> inbound) {
     ExportOpen request = inbound.message();
-    open(inbound, request.shard(), request.partition(), store -> stores.scans().open(store, request, inbound.from()));
+    open(inbound, request.shard(), request.partition(), request.whole(),
+        store -> stores.scans().open(store, request, inbound.from()));
   }
 
   /** Opens the cursor of a feature and answers with its first page. */
@@ -177,8 +184,17 @@ final class StoreQueries {
     });
   }
 
-  private void open(Inbound<?> inbound, ShardId shard, String partition, Function<RocksStore, ScanPage> opening) {
-    open(inbound, shard, store -> store.ensureHeld(KeyLayout.prefix(partition)), opening);
+  /** Opens the cursor of one partition; with {@code whole} only while that has no part of an import. */
+  private void open(
+      Inbound<?> inbound, ShardId shard, String partition, boolean whole, Function<RocksStore, ScanPage> opening) {
+    RocksStore asked = stores.find(shard);
+    OpenImports.Since since = asked == null ? null : asked.memory().imports().now();
+    open(inbound, shard, store -> {
+      store.ensureHeld(KeyLayout.prefix(partition));
+      if (whole) {
+        store.ensureWhole(partition, store == asked ? since : store.memory().imports().now());
+      }
+    }, opening);
   }
 
   private void open(

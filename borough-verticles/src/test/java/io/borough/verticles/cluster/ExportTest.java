@@ -25,6 +25,7 @@ import io.borough.impl.stream.Digests;
 import io.borough.info.ExportInfo;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.options.Role;
 import io.borough.options.TaskOptions;
 import io.borough.testing.BufferSink;
@@ -175,6 +176,10 @@ class ExportTest {
     port = await(node.ring()).nodes().get(0).httpPort();
     node.task("hangs", new TaskOptions(), task -> Promise.<Payload>promise().future());
     node.turns("nobody", turn -> Future.failedFuture("later"));
+    node.turns("sender", turn -> {
+      turn.send(Notes.class, turn.payload().body().toString(), notes -> notes.add(", mail"));
+      return Future.succeededFuture();
+    });
     await(node.deployActor("alarm/*", Alarm::new, new ActorOptions()));
     await(node.deployActor("notes/*", NotesActor::new, new ActorOptions()));
   }
@@ -261,7 +266,7 @@ class ExportTest {
     long seed = Seeds.forTest();
     System.out.println("seed " + seed);
     Random random = new Random(seed);
-    for (int writes : new int[] {0, 1, 3, 10, 30, 120}) {
+    for (int writes : new int[] {1, 3, 10, 30, 120}) {
       String source = "source/" + writes;
       String target = "target/" + writes + "ü".repeat(random.nextInt(250));
       for (int i = 0; i < writes; i++) {
@@ -365,15 +370,14 @@ class ExportTest {
         "lines 1 to " + (1 + 128 + timerIds("alarm/cut").size() - 1) + " written");
     await(node.partition("alarm/witness").setTimer("t", Instant.now().plusMillis(500), null));
     Awaitility.await().until(() -> !scan("alarm/witness").isEmpty()); // later timers have run meanwhile
-    assertThat(scan("alarm/slow")).isEmpty();
-    assertThat(await(node.partition("alarm/cut").get(KEY))).isNull();
+    assertThat(timerIds("alarm/slow")).contains("0000", ImportFlag.ID);
     assertThat(timerIds("alarm/cut")).contains("0000", ImportFlag.ID);
 
     feed.end(end(200));
     await(imported);
     Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> timerIds("alarm/slow").isEmpty());
     assertThat(await(node.partition("alarm/slow").get(KEY))).hasToString("0199");
-    assertThat(await(node.partition("alarm/cut").get(KEY))).isNull();
+    assertThat(timerIds("alarm/cut")).contains("0000", ImportFlag.ID);
     await(node.partition("alarm/cut").drop().compose(dropped -> importInto("alarm/cut", HEADER + entries(200)
         + end(200))));
   }
@@ -393,7 +397,99 @@ class ExportTest {
     first.end(end(200));
 
     assertThat(failure(dropped)).hasMessageContaining("dropped or replaced meanwhile");
+    await(node.partition("contested").cancelTimer(ImportFlag.ID));
     assertThat(scan("contested")).hasSize(128);
+  }
+
+  @Test
+  void callsDuringALargeImportWaitAndSeeAllOfIt() {
+    String name = "notes/large";
+    Partition partition = client.partition(name);
+    Notes notes = client.service(Notes.class, name);
+    assertThat(await(notes.all())).isEmpty(); // the actor is active before the import
+    Feed feed = new Feed(HEADER + entries(200));
+    Future<ExportInfo> imported = node.partition(name).importFrom(feed);
+    Awaitility.await().until(() -> !timerIds(name).isEmpty());
+
+    BufferSink out = new BufferSink();
+    Future<Buffer> got = partition.get(Buffer.buffer("0199"));
+    Future<List<Entry>> listed = partition.list(new ScanOptions().setPrefix(Buffer.buffer("0")).setValues(false));
+    Future<Long> put = partition.put(Buffer.buffer("0198"), KEY);
+    Future<ExportInfo> exported = partition.exportTo(out);
+    Future<Void> added = notes.add(", milk");
+    await(node.request("sender", Payload.of(name)));
+    await(client.partition("notes/beside").put(KEY, KEY));
+    Partition impatient = ((AbstractNode) client).cluster().partition(name, 300);
+    assertThat(failure(impatient.get(KEY))).hasMessageContaining("has not ended");
+    assertThat(List.of(got, listed, put, exported, added)).noneMatch(Future::isComplete);
+    feed.end("{\"type\":\"entry\",\"key\":\"k\",\"value\":\"tea\"}\n" + end(201));
+    await(imported);
+
+    assertThat(await(got)).isNotNull();
+    assertThat(await(listed)).hasSize(200);
+    assertThat(await(exported).entries()).isEqualTo(201);
+    await(put);
+    assertThat(await(partition.get(Buffer.buffer("0198")))).isEqualTo(KEY);
+    await(added);
+    Awaitility.await().atMost(Duration.ofSeconds(30))
+        .untilAsserted(() -> assertThat(await(notes.all())).startsWith("tea").contains(", milk", ", mail"));
+  }
+
+  @Test
+  void whatAFailedImportHasLeftIsRefusedUntilItIsMended() {
+    List<Function<Partition, Future<?>>> remedies = List.of(Partition::drop,
+        partition -> importInto(partition.name(), HEADER + entries(1) + end(1)),
+        partition -> importInto(partition.name(), HEADER.replace("\"version\":1", "\"version\":2") + entries(300)
+            + end(300)),
+        partition -> partition.cancelTimer(ImportFlag.ID));
+    for (int i = 0; i < remedies.size(); i++) {
+      String name = "notes/half" + i;
+      assertThat(failureCode(importInto(name, HEADER + entries(200)))).isEqualTo(ErrorCode.IMPORT_INCOMPLETE);
+      Partition impatient = ((AbstractNode) client).cluster().partition(name, 500);
+
+      List<Future<?>> calls = List.of(impatient.get(KEY), impatient.getEntries(List.of(KEY, Buffer.buffer("0000"))),
+          impatient.list(new ScanOptions()), impatient.put(KEY, KEY), impatient.exportTo(new BufferSink()),
+          client.request(name, Payload.of(null), new RequestOptions().setTimeoutMs(500)));
+      assertThat(calls).allSatisfy(call -> assertThat(failure(call)).hasMessageContainingAll(name, "has not ended",
+          "drop the partition"));
+
+      await(remedies.get(i).apply(node.partition(name)));
+      assertThat(scan(name)).hasSize(List.of(0, 1, 300, 128).get(i));
+    }
+  }
+
+  @Test
+  void aMistypedPartitionIsNotExportedAndAnExportOfNothingEmptiesNoPartition() {
+    BufferSink out = new BufferSink();
+    assertThat(failureCode(client.partition("mistyped").exportTo(out))).isEqualTo(ErrorCode.NOT_FOUND);
+    assertThat(out.text()).isEmpty();
+    try (RawHttp http = new RawHttp(port)) {
+      assertThat(http.request("GET", "/partitions/mistyped/export", null).read().code()).isEqualTo("NOT_FOUND");
+    }
+
+    await(node.partition("kept").put(KEY, KEY));
+    assertThat(failureCode(importInto("kept", HEADER + end(0)))).isEqualTo(ErrorCode.PARTITION_NOT_EMPTY);
+    assertThat(scan("kept")).hasSize(1);
+    assertThat(await(importInto("mistyped", HEADER + end(0))).entries()).isZero();
+  }
+
+  @Test
+  void anImportOverAnErasureMustBeForced() {
+    String export = HEADER + entries(1) + end(1);
+    await(importInto("erased", export).compose(imported -> node.admin().startErasure("erased")));
+
+    assertThat(failureCode(importInto("erased", export))).isEqualTo(ErrorCode.ERASED);
+    assertThat(scan("erased")).isEmpty();
+    assertThat(Stream.of("", "?force").map(query -> {
+      try (RawHttp http = new RawHttp(port)) {
+        return http.request("POST", "/partitions/erased/import" + query, export.getBytes(StandardCharsets.UTF_8))
+            .read().status();
+      }
+    })).containsExactly(410, 200);
+    assertThat(scan("erased")).hasSize(1);
+    await(client.partition("erased")
+        .importOverErasure(new ListStream<>(List.of(Buffer.buffer(HEADER + entries(2) + end(2))), null)));
+    assertThat(scan("erased")).hasSize(2);
   }
 
   @Test
@@ -415,10 +511,11 @@ class ExportTest {
 
   @Test
   void anExportFailsWithItsLastWriteAndDoesNotEndItsStream() {
+    await(node.partition("full disk").put(KEY, KEY));
     Promise<Void> write = Promise.promise();
     BufferSink out = new BufferSink().answering(chunk -> write.future());
     Future<ExportInfo> exported = node.partition("full disk").exportTo(out);
-    Awaitility.await().until(() -> out.text().endsWith(end(0)));
+    Awaitility.await().until(() -> out.text().endsWith(end(1)));
 
     write.fail("no space left");
 

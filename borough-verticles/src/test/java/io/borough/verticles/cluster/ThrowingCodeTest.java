@@ -168,6 +168,7 @@ class ThrowingCodeTest {
 
   @Test
   void aSinkFailsItsExport() {
+    await(partition("export").put(Buffer.buffer("k"), Buffer.buffer("v")));
     assertFails(partition("export").exportTo(new BufferSink().answering(chunk -> planted())));
   }
 

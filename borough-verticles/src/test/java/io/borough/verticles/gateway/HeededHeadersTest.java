@@ -46,7 +46,8 @@ class HeededHeadersTest {
   private static final String ENTRY = "/partitions/{p}/entries/{key}";
   private static final String BLOB = "/partitions/{p}/blobs/{key}";
   private static final String EXPORT = "{\"type\":\"header\",\"format\":\"borough-export\",\"version\":1,"
-      + "\"partition\":\"q\",\"omittedMessages\":0,\"omittedTasks\":0}\n{\"type\":\"end\",\"count\":0}\n";
+      + "\"partition\":\"q\",\"omittedMessages\":0,\"omittedTasks\":0}\n"
+      + "{\"type\":\"entry\",\"key\":\"k\",\"value\":\"v\"}\n{\"type\":\"end\",\"count\":1}\n";
   private static final int SERVED = 0; // as the request without the addition is
 
   private static final List<Sample> SAMPLES = List.of(
@@ -74,6 +75,7 @@ class HeededHeadersTest {
       write("POST", "/task-limits/{name}/pause", null, 404), write("POST", "/task-limits/{name}/resume", null, 404),
       write("PUT", "/task-limits/{name}/rate", "{\"attempts\":1,\"perMs\":1}", 404),
       write("PUT", "/task-limits/{name}/max-running", "{\"attempts\":1}", 404),
+      write("POST", "/partitions/{p}/import", EXPORT, 200), // before the erasure, after which it needs force
       read("GET", "/erasures"), read("HEAD", "/erasures"), write("POST", "/partitions/{p}/erasures", null, 202),
       read("GET", "/partitions/{p}/erasures"), read("HEAD", "/partitions/{p}/erasures"),
       read("GET", "/outboxes"), read("HEAD", "/outboxes"),
@@ -88,7 +90,7 @@ class HeededHeadersTest {
       write("POST", "/partitions/{p}/run/terminate", null, 404),
       new Sample("GET", "/partitions/{p}/run/result", null, 501, false), // the actor answers no reads
       read("GET", "/runs"), write("POST", "/runs/retry", null, 200), write("POST", "/runs/restart", null, 200),
-      read("GET", "/partitions/{p}/export"), write("POST", "/partitions/{p}/import", EXPORT, 200),
+      read("GET", "/partitions/{p}/export"),
       write("POST", "/partitions/{p}/requests", "{\"n\":1}", 200),
       write("POST", "/partitions/{p}/requests/{method}", "{\"n\":1}", 204),
       read("GET", "/ring"), read("HEAD", "/ring"), read("GET", "/nodes"), read("HEAD", "/nodes"),

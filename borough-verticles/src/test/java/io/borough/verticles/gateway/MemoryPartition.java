@@ -380,4 +380,9 @@ final class MemoryPartition implements Partition {
   public Future<ExportInfo> importFrom(ReadStream<Buffer> in) {
     throw new UnsupportedOperationException();
   }
+
+  @Override
+  public Future<ExportInfo> importOverErasure(ReadStream<Buffer> in) {
+    throw new UnsupportedOperationException();
+  }
 }

@@ -56,6 +56,11 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   }
 
   @Override
+  public boolean isImporting(String partition) {
+    return store.isImporting(partition);
+  }
+
+  @Override
   public boolean isSettled(WriteId id) {
     return store.isSettled(id);
   }

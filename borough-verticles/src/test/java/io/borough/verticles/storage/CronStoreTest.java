@@ -114,7 +114,7 @@ class CronStoreTest extends OpenStore {
   @Test
   void aClientThatWouldExportItAsASingleRunIsRefused() {
     after(false, set(HOURLY, "a", HOUR_MS));
-    ExportCursor export = store.export(new ExportOpen(SHARD, "p", 9, false), 1 << 20, null);
+    ExportCursor export = store.export(new ExportOpen(SHARD, "p", 9, false, false), 1 << 20, null);
     assertThatThrownBy(() -> export.page(0, null)).hasMessageContaining("this client's version cannot export");
     export.close();
   }

@@ -146,7 +146,7 @@ class JournalTest extends OpenStore {
   @Test
   void anExportCountsWhatIsInTheJournals() {
     apply(1, SEND, SEND, START);
-    ExportCursor export = store.export(new ExportOpen(SHARD, "p", 9, true), 1 << 20, null);
+    ExportCursor export = store.export(new ExportOpen(SHARD, "p", 9, true, false), 1 << 20, null);
     assertThat(export.page(0, null).entries()).containsExactly(new ExportItem.Summary(0, 2, 1).toItem());
     export.close();
   }

@@ -225,7 +225,7 @@ class KeySpaceTest extends OpenStore {
   void exportsAndListsReadTheSpacesThatTheRowsSay() {
     for (KeySpace space : KeySpace.values()) {
       replaceRecords(in(space, full));
-      ExportCursor export = store.export(new ExportOpen(SHARD, GONE, 9, true), 1 << 20, null);
+      ExportCursor export = store.export(new ExportOpen(SHARD, GONE, 9, true, false), 1 << 20, null);
       int records = export.page(0, null).entries().size() - 1; // behind the summary
       export.close();
       assertThat(records).as("%s", space).isEqualTo(space.is(Trait.EXPORTED) ? 1 : 0);

@@ -98,7 +98,7 @@ class RocksStoreModelTest {
       Buffer to = random.nextBoolean() ? null : StoreModel.key(random);
       ScanOpen request = new ScanOpen(SHARD, true, partition, from, to, random.nextBoolean(),
           random.nextBoolean() ? -1 : random.nextInt(20), random.nextBoolean(), random.nextBoolean(),
-          1 + random.nextInt(10), random.nextBoolean(), 0);
+          1 + random.nextInt(10), random.nextBoolean(), 0, false);
       assertThat(StoreFixture.read(stores.scans(), store, request)).as("seed %d, %s", seed, request)
           .isEqualTo(expected(expected, request));
       compareSeeks(stores, expected, request, random, seed);
@@ -108,7 +108,7 @@ class RocksStoreModelTest {
   private static void compareSeeks(RocksStores stores, NavigableMap<Buffer, ReadResult> entries, ScanOpen scan,
       Random random, long seed) {
     ScanOpen request = new ScanOpen(SHARD, true, scan.partition(), scan.from(), scan.to(), scan.reverse(), -1, true,
-        true, scan.pageEntries(), true, 0);
+        true, scan.pageEntries(), true, 0, false);
     ScanPage page = stores.scans().open(stores.find(SHARD), request, busId("reader"));
     for (int i = 0; i < 4; i++) {
       Buffer seek = StoreModel.key(random);

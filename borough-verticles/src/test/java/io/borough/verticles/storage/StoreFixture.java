@@ -89,7 +89,7 @@ final class StoreFixture {
 
   static ScanOpen scan(ShardId shard, String partition, Buffer from, Buffer to, boolean reverse, long limit,
       int pageEntries, boolean hold) {
-    return new ScanOpen(shard, false, partition, from, to, reverse, limit, true, true, pageEntries, hold, 0);
+    return new ScanOpen(shard, false, partition, from, to, reverse, limit, true, true, pageEntries, hold, 0, false);
   }
 
   /** Every entry of a scan, page by page. */

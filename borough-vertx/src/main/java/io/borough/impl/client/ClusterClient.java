@@ -92,15 +92,15 @@ public final class ClusterClient {
 
   /** Imports an export of any size in place of a partition, if the partition's own export has this SHA-256. */
   public Future<ExportInfo> replace(String name, byte[] sha256, ReadStream<Buffer> in, long timeoutMs) {
-    return importInto(name, sha256, in, timeoutMs, () -> { });
+    return importInto(name, sha256, true, in, timeoutMs, () -> { });
   }
 
-  /** Imports an export, with the parameters of {@link PartitionImport#start(byte[], Runnable)}. */
-  public Future<ExportInfo> importInto(String name, byte[] sha256, ReadStream<Buffer> in, long timeoutMs,
-      Runnable permit) {
+  /** Imports an export, with the parameters of {@link PartitionImport#start(byte[], boolean, Runnable)}. */
+  public Future<ExportInfo> importInto(String name, byte[] sha256, boolean overErasure, ReadStream<Buffer> in,
+      long timeoutMs, Runnable permit) {
     PartitionCalls calls = new PartitionCalls(state, limits, name, null, timeoutMs);
     try {
-      return new PartitionImport(calls, CallerContext.of(calls.vertx()), in).start(sha256, permit);
+      return new PartitionImport(calls, CallerContext.of(calls.vertx()), in).start(sha256, overErasure, permit);
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }

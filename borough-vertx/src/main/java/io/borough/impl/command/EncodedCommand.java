@@ -8,6 +8,7 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
+import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -416,6 +417,23 @@ public final class EncodedCommand {
       removals.add(new Mutation.RemoveTimer(wire.buffer(), wire.int64()));
     }
     return removals.size() == mutations ? removals : List.of();
+  }
+
+  /** Returns whether the first mutation drops the partition. */
+  public boolean beginsWithDrop() {
+    return mutations > 0 && bytes[mutationsAt] == CommandCodec.DROP;
+  }
+
+  /** Returns whether this is the first of an import's several commands, which begins by setting the flag. */
+  public boolean beginsImport() {
+    int drops = beginsWithDrop() ? 1 : 0;
+    if (mutations <= drops || bytes[mutationsAt + drops] != CommandCodec.SET_TIMER) {
+      return false;
+    }
+    WireReader wire = new WireReader(bytes, mutationsAt + drops + 1, end - mutationsAt - drops - 1);
+    Buffer id = wire.buffer();
+    wire.skip(wire.int32());
+    return ImportFlag.is(id, wire.int64());
   }
 
   /** Calls the visitor for each mutation, in order. */

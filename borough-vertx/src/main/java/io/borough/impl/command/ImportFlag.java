@@ -1,12 +1,15 @@
 package io.borough.impl.command;
 
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.wire.WireReader;
 import io.vertx.core.buffer.Buffer;
 
 /**
  * Flags a partition whose import of several commands has not ended. The first command sets the flag, each later one
- * depends on its revision, and the last one removes it. No timer of a flagged partition runs.
+ * depends on its revision, and the last one removes it. A flagged partition has no turns, and its reads and writes
+ * fail as {@link #unfinished} says, so that their callers try again.
  *
  * <p>The flag is a timer that is never due, so that lists show it and a drop removes it. Its time tells it from an
  * application's timer of the same id, which cannot be set that far ahead.
@@ -34,6 +37,17 @@ public final class ImportFlag {
   private static final long HAS_REVISION = -9;
 
   private ImportFlag() {}
+
+  /** Returns the failure of a call that would meet a part of an import. */
+  public static BoroughException unfinished(String partition) {
+    return ErrorCode.UNAVAILABLE.failure("the import into partition " + partition + " has not ended. If it has failed,"
+        + " repeat the rewind that it belongs to, or drop the partition and import again");
+  }
+
+  /** Returns whether a timer is the flag. */
+  public static boolean is(Buffer id, long atMs) {
+    return atMs == AT_MS && id.toString().equals(ID);
+  }
 
   /** Returns the condition that the timer with the flag's id has a revision, or for 0 that there is none. */
   public static Condition hasRevision(long revision) {

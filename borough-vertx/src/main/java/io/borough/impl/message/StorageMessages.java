@@ -157,6 +157,7 @@ public sealed interface StorageMessages extends RecordMessage {
    * @param standbyEntries 0, or the most entries of the first page of a scan that may never be read further. Until its
    *     second page such a scan is on standby: it does not count as open, and the node may drop it for newer ones. An
    *     earlier version opens an ordinary scan, which gives the same entries
+   * @param asItIs whether a partition that has a part of an import is read too
    */
   record ScanOpen(
       ShardId shard,
@@ -170,7 +171,8 @@ public sealed interface StorageMessages extends RecordMessage {
       boolean values,
       int pageEntries,
       boolean hold,
-      @Added int standbyEntries) implements StorageMessages, ShardRead {}
+      @Added int standbyEntries,
+      @Added boolean asItIs) implements StorageMessages, ShardRead {}
 
   /**
    * Asks for a scan's next page.
@@ -253,8 +255,9 @@ public sealed interface StorageMessages extends RecordMessage {
    *
    * @param pageEntries most items of a page
    * @param readsCron false from a client that would export a timer by cron as one that runs once
+   * @param whole whether a partition that has a part of an import is refused
    */
-  record ExportOpen(ShardId shard, String partition, int pageEntries, @Added boolean readsCron)
+  record ExportOpen(ShardId shard, String partition, int pageEntries, @Added boolean readsCron, @Added boolean whole)
       implements StorageMessages, ShardRead {}
 
   /**

@@ -14,6 +14,8 @@ import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.message.erasure.ErasureMessages.ErasureList;
+import io.borough.impl.message.erasure.ErasureMessages.ErasuresRequest;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.BufferSink;
 import io.borough.testing.ListStream;
@@ -49,6 +51,8 @@ class ExportCallsTest {
           request.reply(new WriteReply(1));
         }
       });
+      node.serve(Service.ERASURE, request -> request.reply(
+          new ErasureList(((ErasuresRequest) request.message()).shard(), List.of(), List.of(), -1, false)));
       BufferSink out = new BufferSink();
 
       await(node.client.partition("p").exportTo(out));

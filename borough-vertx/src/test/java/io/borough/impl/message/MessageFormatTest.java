@@ -151,7 +151,7 @@ class MessageFormatTest {
         new PropertyReply(null),
         new InfoReply(null, 3, List.of()),
         new ScanNext(1, null),
-        new ScanOpen(SHARD, true, "p", Buffer.buffer(), null, false, -1, true, true, 10, false, 0),
+        new ScanOpen(SHARD, true, "p", Buffer.buffer(), null, false, -1, true, true, 10, false, 0, false),
         new SizeRequest(SHARD, "p", Buffer.buffer(), null),
         new CompactRequest(SHARD, "p", Buffer.buffer(), null),
         new HandlerReply(new PayloadParts(1, null, Buffer.buffer(), List.of(), List.of())))) {

@@ -51,6 +51,7 @@ public final class BackupTarget implements AutoCloseable {
   private static final Pattern FULL = Pattern.compile("(?i)quota ?exceeded|" + BackupStore.SERVER_IS_FULL);
 
   private final BackupStore store;
+  private final RelativeErasures relatives; // null while nobody has chosen
 
   /** A call of the store. */
   private interface Call<T> {
@@ -67,6 +68,12 @@ public final class BackupTarget implements AutoCloseable {
   public record Survey(long highestNumber, Manifest newest, long discarded) {}
 
   public BackupTarget(BackupStore store) {
+    this(store, null);
+  }
+
+  /** Opens a target for a reader whose operator has said what the erasures of relatives mean; null if not. */
+  public BackupTarget(BackupStore store, RelativeErasures relatives) {
+    this.relatives = relatives;
     this.store = store;
   }
 
@@ -76,7 +83,7 @@ public final class BackupTarget implements AutoCloseable {
   }
 
   public TargetErasures erasures() {
-    return new TargetErasures(this);
+    return new TargetErasures(this, relatives);
   }
 
   /** Returns the backups of all clusters that have a manifest, each cluster's by their numbers. */

@@ -2,6 +2,7 @@ package io.borough.verticles.backup.store;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,9 +33,11 @@ public final class TargetErasures {
       "v1-([0-9a-f]{16})-([0-9a-f]{64})-([0-9]{1,18})-([0-9]{1,18})-([0-9]{1,18}|" + PURGING + ")");
 
   private final BackupTarget target;
+  private final RelativeErasures relatives; // null while nobody has chosen
 
-  TargetErasures(BackupTarget target) {
+  TargetErasures(BackupTarget target, RelativeErasures relatives) {
     this.target = target;
+    this.relatives = relatives;
   }
 
   /** Records an erasure, or its last attempt. May be repeated. */
@@ -61,18 +65,35 @@ public final class TargetErasures {
   /**
    * Returns each erasure once, the oldest first. An erasure by a relative counts only if this cluster has no backup or
    * log backup from that time on. Otherwise this cluster has kept running beside the relative with the partition
-   * intact, and a restore must not drop that partition.
+   * intact, and a restore must not drop that partition. None counts if the operator ignores them.
    *
    * @throws BoroughException also {@code CORRUPT_DATA} or {@code FORMAT_TOO_NEW}: no record is passed over
    */
   public List<ErasureRecord> list(BackupId any) {
     Map<String, ErasureRecord> stored = stored(any);
     if (stored.values().stream().anyMatch(each -> each.revision() == BY_RELATIVE)) {
-      long lastMs = lastBackedUpMs(any);
+      long lastMs = relatives == RelativeErasures.IGNORE ? Long.MAX_VALUE : lastBackedUpMs(any);
       stored.values().removeIf(each -> each.revision() == BY_RELATIVE && each.timeMs() <= lastMs);
     }
     return merged(stored).values().stream()
         .sorted(Comparator.comparingLong(ErasureRecord::timeMs).thenComparingLong(ErasureRecord::revision)).toList();
+  }
+
+  /**
+   * Returns the erasures of {@link #list} that concern a reader, which is about to leave their partitions out.
+   *
+   * @throws BoroughException also {@code INVALID_ARGUMENT} when one is a relative's, and the operator has not chosen
+   */
+  public List<ErasureRecord> toApply(BackupId any, Predicate<ErasureRecord> concerns) {
+    List<ErasureRecord> erasures = list(any).stream().filter(concerns).toList();
+    List<ErasureRecord> foreign = erasures.stream().filter(each -> each.revision() == BY_RELATIVE).toList();
+    if (relatives == null && !foreign.isEmpty()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("another cluster with the data of cluster " + any.cluster()
+          + " shares this target, and has erased partitions since the last backup (" + foreign.size()
+          + ", the first at " + Instant.ofEpochMilli(foreign.getFirst().timeMs()) + "). Give --erasures-of-relatives"
+          + " apply if that cluster has taken over, so that they stay erased; or ignore if it is a copy for tests");
+    }
+    return erasures;
   }
 
   private long lastBackedUpMs(BackupId any) {

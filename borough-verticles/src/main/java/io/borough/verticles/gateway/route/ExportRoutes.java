@@ -72,6 +72,7 @@ public final class ExportRoutes {
 
   void importBody(HttpExchange exchange, PartitionRoutes.Target target) {
     byte[] replaced = target.parameters().replaces();
+    boolean force = target.parameters().force();
     target.parameters().end();
     checkContentType(exchange.request());
     RequestBodyStream body = bodies.stream(vertx.getOrCreateContext(), exchange, Buffer.buffer());
@@ -89,7 +90,7 @@ public final class ExportRoutes {
               : ErrorCode.READ_TIMEOUT.failure("no part of the body has come within the request's timeoutMs"));
         }
       });
-      Future<ExportInfo> imported = node.cluster().importInto(target.partition(), replaced, body,
+      Future<ExportInfo> imported = node.cluster().importInto(target.partition(), replaced, force, body,
           exchange.remainingMs(), () -> requireOperator(exchange, target, "a stored timer may have a principal"));
       exchange.onEnd(() -> {
         body.abandon();

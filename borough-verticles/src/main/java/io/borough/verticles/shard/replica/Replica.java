@@ -67,6 +67,7 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.clock = new TermClock(setup.clock(), log.applier().clock(), this::appliedClockLagMs, this::nextExpiryMs,
         new VoterClocks.OfReplica(clocks, this));
     this.batcher = new CommandBatcher(setup.options(), setup.features(), this::clockAllows, this::awaitsTime,
+        partition -> store().isImporting(partition),
         entry -> log.submit(redacted(entry).dated(clock.dateMs(readyTerm())), this), gathering,
         new EntryOverlap(() -> clocks.roundTripNanos(peers())), ticker);
   }

@@ -6,6 +6,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.EncodedCommand;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.invariant.Invariants;
 import io.borough.impl.invariant.OwnerThread;
@@ -33,6 +34,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -82,6 +84,7 @@ public final class CommandBatcher {
   private final Set<InFlightEntry> openEntries = new LinkedHashSet<>();
   private final WriteShares shares;
   private final PartitionGates gates;
+  private final ImportGate imports;
   private final TurnOutcomes outcomes = new TurnOutcomes();
   private final UploadYield uploads = new UploadYield();
   private final OwnerThread owner = new OwnerThread();
@@ -102,11 +105,12 @@ public final class CommandBatcher {
    *     they set will end is about to jump ahead
    * @param awaitsTime tells whether an entry would be dated early. Writes stay queued meanwhile, and {@link #expire}
    *     asks again
+   * @param isImporting tells whether the store has a part of an import into a partition
    * @param proposer submits an entry and then calls {@link #applied} or {@link #failed} on the event loop, once
    */
   public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
-      BooleanSupplier awaitsTime, Consumer<InFlightEntry> proposer, EntryGathering gathering, EntryOverlap overlap,
-      Ticker ticker) {
+      BooleanSupplier awaitsTime, Predicate<String> isImporting, Consumer<InFlightEntry> proposer,
+      EntryGathering gathering, EntryOverlap overlap, Ticker ticker) {
     this.gathering = gathering;
     this.overlap = overlap;
     this.ticker = ticker;
@@ -118,6 +122,7 @@ public final class CommandBatcher {
     maxEntriesInFlight = options.getMaxEntriesInFlight();
     shares = new WriteShares(maxQueuedCommands, maxQueuedBytes);
     gates = new PartitionGates(shares, overlap::isNetworkSlow, this::hasUnappliedChange, ticker);
+    imports = new ImportGate(isImporting, this::oldestWrite);
     this.features = features;
     this.clockAllows = clockAllows;
     this.awaitsTime = awaitsTime;
@@ -158,6 +163,9 @@ public final class CommandBatcher {
         DirectWriteCheck.check(checked, maxEntryBytes);
       }
       String partition = checked.partition();
+      if (direct && imports.isClosed(partition) && !write.message().isOfLeader() && !ImportGate.passes(checked)) {
+        throw ImportFlag.unfinished(partition);
+      }
       if (mayYield && uploads.holds(write, maxQueuedBytes / 2 - queuedBytes - gates.heldBytes())) {
         return partition;
       }
@@ -170,7 +178,9 @@ public final class CommandBatcher {
         assert gates.checkPassage(write.message(), checked);
         enqueue(write, partition, bytes);
         gates.queued(checked, queuedWrites, direct);
-        if (!direct) {
+        if (direct) {
+          imports.queued(checked, partition, queuedWrites);
+        } else {
           gates.written(partition, write.message().nextMs()).forEach(this::resume);
         }
       }
@@ -217,7 +227,10 @@ public final class CommandBatcher {
    */
   public void begin(Inbound<BeginTurn> turn, TurnReadings readings) {
     assert owner.isCurrent();
-    if (!makeRoom(turn.message().partition(), 0, false, maxQueuedCommands)) {
+    if (imports.isClosed(turn.message().partition())) {
+      turn.fail(ImportFlag.unfinished(turn.message().partition()));
+      return;
+    } else if (!makeRoom(turn.message().partition(), 0, false, maxQueuedCommands)) {
       turn.fail(overloaded());
       return;
     }

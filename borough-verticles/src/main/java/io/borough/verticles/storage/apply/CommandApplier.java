@@ -476,6 +476,9 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     byte[] stored = KeyLayout.timer(prefix, part(id, idLength));
     timers.removePointer(db, batch, stored);
     timers.add(batch, stored, dueMs);
+    if (dueMs == ImportFlag.AT_MS && ImportFlag.is(part(id, idLength), dueMs)) {
+      memory.imports().add(current.partition());
+    }
     put(stored, dueMs, current.bytes(), timer, timerLength);
     watched.replace(stored, revision);
     if (changedTimers != null) {

@@ -44,6 +44,7 @@ public final class StoreMemory {
   private final SessionTable sessions;
   private final ReplyTable replies;
   private final ErasureTable erasures;
+  private final OpenImports imports;
   private final ExpiryIndex.All indexes;
   private final OutboxRecords outboxRecords;
   private final Journal taskRecords;
@@ -68,6 +69,7 @@ public final class StoreMemory {
         Untrimmed.read(database.use("read the state of the split", db -> db.get(KeyLayout.UNTRIMMED_KEY))));
     sessions = database.use("read the sessions", db -> SessionTable.load(db, bounds));
     erasures = database.use("read the erasures", db -> ErasureTable.load(db, replies::oldestIndex));
+    imports = database.use("read the open imports", OpenImports::load);
     indexes = database.use("read what expires", db -> ExpiryIndex.All.load(db, settings.uncached()));
     outboxRecords = new OutboxRecords(database.use("read a journal", db -> Journal.load(db, JournalLayout.OUTBOXES)));
     taskRecords = database.use("read a journal", db -> Journal.load(db, JournalLayout.TASKS));
@@ -129,6 +131,10 @@ public final class StoreMemory {
 
   public ErasureTable erasures() {
     return erasures;
+  }
+
+  public OpenImports imports() {
+    return imports;
   }
 
   /** Returns when the next entry or stored reply expires, by the log's clock, or {@link ExpiryIndex#NEVER}. */
@@ -194,6 +200,7 @@ public final class StoreMemory {
   void written(ReadableDb db, CommittedEntry entry, RawWriteBatch batch, AppliedState next) throws RocksDBException {
     rangeDeletions += batch.rangeDeletions();
     timers().written(db);
+    imports.written(db, entry);
     if (entry.isTrim()) { // a trim removes pointers and records that are also kept in memory
       indexes.entries().written(db);
       delayedMessages().written(db);

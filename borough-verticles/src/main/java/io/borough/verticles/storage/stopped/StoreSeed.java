@@ -177,7 +177,7 @@ public final class StoreSeed implements AutoCloseable {
   /** Passes on the lines of a partition's export, from the header to the end. */
   public ExportInfo export(String partition, Consumer<ExportLine> lines) {
     ExportItems items = new ExportItems(partition);
-    ExportCursor cursor = store.export(new ExportOpen(shard, partition, PAGE_ITEMS, true), PAGE_BYTES, null);
+    ExportCursor cursor = store.export(new ExportOpen(shard, partition, PAGE_ITEMS, true, false), PAGE_BYTES, null);
     try {
       ScanPage page;
       do {

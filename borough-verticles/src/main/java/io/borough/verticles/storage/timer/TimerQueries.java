@@ -1,7 +1,5 @@
 package io.borough.verticles.storage.timer;
 
-import io.borough.error.ErrorCode;
-import io.borough.impl.command.ImportFlag;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanEntry;
@@ -135,19 +133,10 @@ public final class TimerQueries {
     return bytes;
   }
 
-  /**
-   * Returns what {@link StoredTimerRequest} asks for.
-   *
-   * @throws io.borough.error.UnavailableException while the partition has an {@link ImportFlag}, so that its timers
-   *     stay as they are and come again
-   */
+  /** Returns what {@link StoredTimerRequest} asks for. */
   static ReadReply firstStored(Store store, StoredTimerRequest request) {
     byte[] prefix = KeyLayout.prefix(request.partition());
     List<ReadResult> found = store.onCurrent(current -> current.use("read a timer", db -> {
-      byte[] flag = db.get(KeyLayout.importFlag(prefix));
-      if (flag != null && KeyLayout.expiresMs(flag) == ImportFlag.AT_MS) {
-        throw ErrorCode.UNAVAILABLE.failure("the import into partition " + request.partition() + " has not ended");
-      }
       List<ReadResult> read = new ArrayList<>();
       for (DueTimer due : request.timers()) {
         byte[] stored = db.get(KeyLayout.timer(prefix, due.id()));

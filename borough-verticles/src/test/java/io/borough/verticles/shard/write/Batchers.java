@@ -12,7 +12,7 @@ public final class Batchers {
 
   static CommandBatcher of(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
       Consumer<InFlightEntry> proposer, Ticker ticker) {
-    return new CommandBatcher(options, features, clockAllows, () -> false, proposer, neverGathering(ticker),
+    return new CommandBatcher(options, features, clockAllows, () -> false, _ -> false, proposer, neverGathering(ticker),
         new EntryOverlap(() -> 0), ticker);
   }
 

@@ -47,8 +47,9 @@ class EntryGatheringTest {
 
   private CommandBatcher newBatcher() {
     Scheduler scheduler = (ms, task) -> timers.add(new Timer(ticker.nanos() + ms * 1_000_000, task));
-    return new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, () -> false, proposed::add,
-        new EntryGathering(load, scheduler, ticker), new EntryOverlap(() -> roundTripMs * 1_000_000), ticker);
+    return new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, () -> false, _ -> false,
+        proposed::add, new EntryGathering(load, scheduler, ticker),
+        new EntryOverlap(() -> roundTripMs * 1_000_000), ticker);
   }
 
   private void add(int count) {

@@ -46,8 +46,7 @@ final class LaterErasures {
 
   LaterErasures(BackupTarget target, Chain.Route route) {
     this.backup = route.base();
-    this.erasures =
-        target.erasures().list(backup.id()).stream().filter(each -> each.lastAttempt() >= backup.number()).toList();
+    this.erasures = target.erasures().toApply(backup.id(), each -> each.lastAttempt() >= backup.number());
     this.lastRevisions = erasures.stream()
         .collect(Collectors.toMap(ErasureRecord::nameHash, ErasureRecord::revision, Math::max, TreeMap::new));
     if (!erasures.isEmpty()) {

@@ -2,10 +2,12 @@ package io.borough.verticles.offline;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Environment;
+import io.borough.impl.client.export.ExportItems;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.command.EncodedCommand;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.info.ExportInfo;
@@ -60,7 +62,8 @@ public final class PartitionReplay implements AutoCloseable {
     this.route = route;
     this.partition = partition;
     String hash = ErasureRecord.hashOf(partition);
-    List<ErasureRecord> erasures = target.erasures().list(route.base().id());
+    List<ErasureRecord> erasures = target.erasures()
+        .toApply(route.base().id(), each -> OwnPartitions.VIEWS.covers(partition) || each.nameHash().equals(hash));
     requireNoErasedRows(erasures);
     erasure = erasures.stream().filter(each -> each.nameHash().equals(hash))
         .max(Comparator.comparingLong(ErasureRecord::revision)).orElse(null);
@@ -187,16 +190,28 @@ public final class PartitionReplay implements AutoCloseable {
     return shard.store().export(partition, lines);
   }
 
-  /** Writes the export to a stream, and flushes it. Fails as {@link #export} or the stream does. */
+  /**
+   * Writes the export to a stream, and flushes it. Fails as {@link #export} or the stream does, and before the last
+   * line with {@code NOT_FOUND} when the partition has nothing, or only a part of an import.
+   */
   public ExportInfo exportTo(OutputStream stream) throws IOException {
     OutputStream out = new BufferedOutputStream(stream);
     try {
-      ExportInfo info = export(line -> write(line, out));
+      ExportInfo info = export(line -> write(requireWhole(line), out));
+      ExportItems.requireSomething(info); // its two lines are still in the buffer
       out.flush();
       return info;
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  private ExportLine requireWhole(ExportLine line) {
+    if (line instanceof ExportLine.Timer timer && ImportFlag.is(timer.key(), timer.dueMs())) {
+      throw ErrorCode.NOT_FOUND.failure("at that time partition " + partition + " had only a part of an import;"
+          + " choose another time");
+    }
+    return line;
   }
 
   private static void write(ExportLine line, OutputStream out) {

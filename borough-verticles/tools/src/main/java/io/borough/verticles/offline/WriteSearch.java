@@ -43,7 +43,8 @@ public final class WriteSearch {
     this.route = route;
     this.query = query;
     timeMs = Math.min(query.untilMs(), route.timeMs());
-    target.erasures().list(route.base().id()).forEach(each -> addErasure(each.nameHash(), each.revision()));
+    target.erasures().toApply(route.base().id(), each -> true)
+        .forEach(each -> addErasure(each.nameHash(), each.revision()));
   }
 
   /** Notes an erasure, which the target may not know yet. */

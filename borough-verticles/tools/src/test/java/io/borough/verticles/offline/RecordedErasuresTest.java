@@ -2,7 +2,6 @@ package io.borough.verticles.offline;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.Command;
@@ -13,6 +12,8 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.ErasureLedger;
+import io.borough.verticles.cli.Run;
+import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.kit.RandomMarkers;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,18 +79,44 @@ class RecordedErasuresTest {
     await(ledger.purged(in, erasures));
   }
 
+  private Run run(String... arguments) {
+    return Run.of(Stream.concat(Stream.of(arguments), Stream.of("--from", log.target().toString(), "--of-cluster",
+        log.id().cluster())).toArray(String[]::new));
+  }
+
   @Test
-  void whatASuccessorHasErasedDoesNotComeBackAndAStrangerErasesNothing() throws IOException {
+  void theOperatorChoosesWhetherARelativesErasureCountsAndAStrangerErasesNothing() throws IOException {
     erase(successor, "p", 3_000);
     erase(ringOf(UUID.randomUUID().toString()), "q", 3_000);
+    Path without = folder.resolve("without");
+    Path with = folder.resolve("with");
 
-    assertThat(restoredPartitions()).containsExactly("q");
+    assertThat(List.of(run("restore", "--data", with.toString()), run("export", "p"))).allSatisfy(run -> {
+      assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCodes.FAILED);
+      assertThat(run.err()).contains("1970-01-01T00:00:03Z", "--erasures-of-relatives");
+    });
+    assertThat(with).doesNotExist();
+    assertThat(run("export", "q").out()).contains(markers.of("q"));
+
+    assertThat(run("restore", "--data", without.toString(), "--erasures-of-relatives", "apply").exitCode()).isZero();
+    assertThat(markers.in(without)).containsOnlyKeys("q");
+    assertThat(run("export", "p", "--erasures-of-relatives", "apply").err()).contains("was erased at");
+    assertThat(run("restore", "--data", with.toString(), "--erasures-of-relatives", "ignore").exitCode()).isZero();
+    assertThat(markers.in(with)).containsOnlyKeys("p", "q");
+    assertThat(run("export", "p", "--erasures-of-relatives", "ignore").out()).contains(markers.of("p"));
     assertThat(await(ledger.holders(successor)).apply(new CompleteErasure("", 0, 0, 3_000, 3_500, 0)))
         .containsExactly(log.id().toString());
-    try (PartitionReplay replay =
-        PartitionReplay.open(log.target(), log.id(), "p", PartitionReplay.END, folder, bytes -> { })) {
-      assertThatThrownBy(() -> replay.export(line -> { })).hasMessageContaining("was erased at");
-    }
+  }
+
+  @Test
+  void aHistoryThatARelativesErasureWouldCutNeedsTheChoiceToo() throws IOException {
+    log.write(2_500, Command.of("p", new Mutation.Put(Buffer.buffer("later"), Buffer.buffer("v"))));
+    log.moment(2_600);
+    erase(successor, "p", 3_000);
+
+    assertThat(List.of(run("history", "p"), run("history", "*", "--names")))
+        .allSatisfy(run -> assertThat(run.err()).contains("--erasures-of-relatives"));
+    assertThat(run("history", "p", "--erasures-of-relatives", "ignore").out()).contains("later");
   }
 
   @Test

@@ -293,9 +293,18 @@ public final class PartitionCalls {
     return node.feed(name, false, options, limits);
   }
 
-  /** Returns the pages of an export that is not open yet, with at most so many items each. */
+  /** Returns the pages of an export that is not open yet, which also shows a part of an import. */
   public ScanPages exportPages(int pageEntries) {
-    return pages(new ScanOptions(), false).openedBy(shard -> new ExportOpen(shard, name, pageEntries, true));
+    return exportPages(pageEntries, false);
+  }
+
+  /**
+   * Returns the pages of an export that is not open yet, with at most so many items each.
+   *
+   * @param whole whether the export waits for the end of an import
+   */
+  public ScanPages exportPages(int pageEntries, boolean whole) {
+    return pages(new ScanOptions(), false).openedBy(shard -> new ExportOpen(shard, name, pageEntries, true, whole));
   }
 
   /** Sends a {@link ClockLagRequest}. */

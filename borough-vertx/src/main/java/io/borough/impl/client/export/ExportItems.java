@@ -1,5 +1,6 @@
 package io.borough.impl.client.export;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.message.ExportItem;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.info.ExportInfo;
@@ -39,6 +40,13 @@ public final class ExportItems {
   /** Returns the line that follows the last item. */
   public ExportLine end() {
     return new ExportLine.End(entries + timers);
+  }
+
+  /** Throws {@code NOT_FOUND} for the export of a partition that has nothing, as one of a mistyped name has. */
+  public static void requireSomething(ExportInfo export) {
+    if (export.entries() + export.timers() + export.omittedMessages() + export.omittedTasks() == 0) {
+      throw ErrorCode.NOT_FOUND.failure("partition " + export.partition() + " has nothing to export; check its name");
+    }
   }
 
   /** Describes the export, after its last item. */

@@ -24,7 +24,7 @@ import java.util.Queue;
  */
 public final class ImportDifference {
   /** How many neighbouring keys are deleted one by one. One clear removes the rest, however many they are. */
-  public static final int MAX_DELETES_IN_A_ROW = 100;
+  private static final int MAX_DELETES_IN_A_ROW = 100;
 
   private final PartitionCalls partition;
   private final ImportWrites writes;

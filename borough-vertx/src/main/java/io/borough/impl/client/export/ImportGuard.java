@@ -55,7 +55,8 @@ final class ImportGuard {
   }
 
   private Future<ImportGuard> scan(long limit) {
-    return read(partition.pages(new ScanOptions().setValues(false).setLimit(limit), false), this::count).map(this);
+    ScanPages keys = partition.pages(new ScanOptions().setValues(false).setLimit(limit), false).asItIs();
+    return read(keys, this::count).map(this);
   }
 
   Condition condition() {

@@ -17,6 +17,8 @@ import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.RangeCondition;
 import io.borough.impl.error.Failures;
 import io.borough.impl.message.ExportItem;
+import io.borough.impl.message.erasure.ErasureMessages.ErasureList;
+import io.borough.impl.message.erasure.ErasureMessages.ErasuresRequest;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -81,6 +83,19 @@ final class ImportWrites {
               ? Future.succeededFuture(summary.clockLagMs()) : Future.failedFuture(cause))
           .map(lagMs -> new ImportWrites(partition, context, lagMs, page.last() && summary.tasks() == 0));
     });
+  }
+
+  /** Fails with {@code ERASED} if the partition has been erased, since an export does not say when it was made. */
+  Future<ImportWrites> unlessErased() {
+    return partition.<ErasureList>call((shard, _) -> new ErasuresRequest(shard, partition.name(), 0, true, 0),
+        RetryPolicy.LONG_READ).map(erasures -> {
+          if (erasures.open().isEmpty() && erasures.complete().isEmpty()) {
+            return this;
+          }
+          throw ErrorCode.ERASED.failure("partition " + partition.name() + " has been erased, and the export may bring"
+              + " the erased data back. If it does not, give --force, the parameter force, or call"
+              + " importOverErasure. Nothing was written");
+        });
   }
 
   /** Lets an import of any size replace the partition, if the partition's export has this SHA-256. */
@@ -206,6 +221,11 @@ final class ImportWrites {
 
   /** Writes the last batch, when the whole export was read and checked. */
   Future<Void> writeLast() {
+    if (unchanged == null && flagRevision == 0 && batch.count() == 0) { // a mistyped name may have made this export
+      return wasEmpty ? Future.succeededFuture() : Future.failedFuture(ErrorCode.PARTITION_NOT_EMPTY.failure(
+          "the export has no entries and no timers, and would empty " + partition.name()
+              + "; drop the partition if you mean that. Nothing was written"));
+    }
     return (flagRevision == 0 ? writeFirst(List.of())
         : write(List.of(ImportFlag.hasRevision(flagRevision)),
             List.of(new Mutation.RemoveTimer(Buffer.buffer(ImportFlag.ID), 0)))).mapEmpty();

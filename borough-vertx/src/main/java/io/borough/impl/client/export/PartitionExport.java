@@ -48,7 +48,7 @@ public final class PartitionExport {
     this.items = new ExportItems(calls.name());
     this.context = context;
     this.out = out;
-    this.pages = calls.exportPages(PAGE_ITEMS);
+    this.pages = calls.exportPages(PAGE_ITEMS, version < ExportLine.EXACT_VERSION); // a rewind replaces any state
     this.result = CallerContext.promise(context);
   }
 
@@ -112,6 +112,9 @@ public final class PartitionExport {
       ExportWriter.append(chunk, items.lineOf(page.remove()), version);
     }
     if (page.isEmpty() && read) {
+      if (version < ExportLine.EXACT_VERSION) {
+        ExportItems.requireSomething(items.info()); // the header is in this chunk, so the stream gets nothing
+      }
       written = true;
       ExportWriter.append(chunk, items.end());
     }

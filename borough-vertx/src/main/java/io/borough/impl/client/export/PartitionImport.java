@@ -27,6 +27,7 @@ public final class PartitionImport {
   private final ExportReader reader;
   private final Promise<ExportInfo> result;
   private ImportWrites writes; // null until the shard has answered
+  private boolean overErasure;
   private Runnable permit;
   private ImportDifference difference; // null when every line is written
   private Throwable failure; // reported when no write is open, so that it can say what was written
@@ -42,17 +43,19 @@ public final class PartitionImport {
     this.result = CallerContext.promise(context);
   }
 
-  public Future<ExportInfo> start() {
-    return start(null, () -> { });
+  public Future<ExportInfo> start(boolean overErasure) {
+    return start(null, overErasure, () -> { });
   }
 
   /**
    * Starts an import.
    *
    * @param replaced the SHA-256 of the only export that it replaces; null for any
+   * @param overErasure whether the partition may have been erased. A caller that names an export checks that itself
    * @param permit runs before a timer is set from its stored bytes, and throws to refuse it
    */
-  public Future<ExportInfo> start(byte[] replaced, Runnable permit) {
+  public Future<ExportInfo> start(byte[] replaced, boolean overErasure, Runnable permit) {
+    this.overErasure = overErasure;
     this.permit = permit;
     return Reading.use(in, context.owner(), reading -> read(reading, replaced));
   }
@@ -75,8 +78,8 @@ public final class PartitionImport {
       return result.future();
     }
     Future<ImportWrites> opening = ImportWrites.open(partition, context);
-    await(replaced == null ? opening : opening.compose(opened -> opened.replacing(replaced)),
-        opened -> writes = opened);
+    await(replaced != null ? opening.compose(opened -> opened.replacing(replaced))
+        : overErasure ? opening : opening.compose(ImportWrites::unlessErased), opened -> writes = opened);
     return result.future();
   }
 

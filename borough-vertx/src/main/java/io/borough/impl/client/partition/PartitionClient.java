@@ -391,9 +391,18 @@ public final class PartitionClient implements Partition {
 
   @Override
   public Future<ExportInfo> importFrom(ReadStream<Buffer> in) {
+    return importFrom(in, false);
+  }
+
+  @Override
+  public Future<ExportInfo> importOverErasure(ReadStream<Buffer> in) {
+    return importFrom(in, true);
+  }
+
+  private Future<ExportInfo> importFrom(ReadStream<Buffer> in, boolean overErasure) {
     try {
       return in == null ? calls.failed(ErrorCode.INVALID_ARGUMENT.failure("the stream is null"))
-          : new PartitionImport(calls.reading(in), CallerContext.of(calls.vertx()), in).start();
+          : new PartitionImport(calls.reading(in), CallerContext.of(calls.vertx()), in).start(overErasure);
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }

@@ -54,6 +54,7 @@ public final class ScanPages implements PageSource {
   private BusId busId; // of the node with the snapshot, after the scan was opened
   private long scanId;
   private int standbyEntries;
+  private boolean asItIs;
   private boolean closed;
 
   /**
@@ -85,6 +86,12 @@ public final class ScanPages implements PageSource {
   /** Makes a scan that is not open yet wait {@linkplain ScanOpen on standby} after so many entries. Returns this. */
   public ScanPages onStandby(int firstEntries) {
     standbyEntries = firstEntries;
+    return this;
+  }
+
+  /** Makes a scan that is not open yet read a part of an import instead of waiting for its end. Returns this. */
+  public ScanPages asItIs() {
+    asItIs = true;
     return this;
   }
 
@@ -162,7 +169,7 @@ public final class ScanPages implements PageSource {
     KeyRange range = options.getRange();
     return new ScanOpen(shard, localShard != null, partition, range.startInclusive(), range.endExclusive(),
         options.isReverse(), hold ? -1 : options.getLimit(), options.isKeys(), options.isValues(), pageEntries(), hold,
-        standbyEntries);
+        standbyEntries, asItIs);
   }
 
   @Override

@@ -123,8 +123,8 @@ public final class BatcherWalk {
         .setMaxQueuedCommands(oneOf(8, 200, 1_000)).setMaxEntryBytes(oneOf(64 << 10, 1 << 20))
         .setMaxQueuedBytes(oneOf(128 << 10, 1 << 20));
     Scheduler scheduler = (ms, task) -> timers.put(nowMs() + ms, task);
-    batcher = new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, () -> false, proposed::add,
-        new EntryGathering(new WriteLoad(this::processors, Runnable::run, ticker), scheduler, ticker),
+    batcher = new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, () -> false, _ -> false,
+        proposed::add, new EntryGathering(new WriteLoad(this::processors, Runnable::run, ticker), scheduler, ticker),
         new EntryOverlap(() -> 0), ticker);
   }
 

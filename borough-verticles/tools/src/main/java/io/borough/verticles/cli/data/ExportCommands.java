@@ -1,7 +1,7 @@
 package io.borough.verticles.cli.data;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.client.export.ExportLine;
+import io.borough.impl.client.export.ExportItems;
 import io.borough.impl.client.export.ExportReader;
 import io.borough.info.ExportInfo;
 import io.borough.verticles.backup.store.BackupId;
@@ -9,10 +9,10 @@ import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
-import io.borough.verticles.cli.http.GatewayResponse;
 import io.borough.verticles.cli.http.PartitionCommand;
 import io.borough.verticles.cli.http.RequestUri;
 import io.borough.verticles.cli.offline.BackupChoice;
+import io.borough.verticles.cli.offline.RelativesFlag;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.ProgressLines;
@@ -46,8 +46,7 @@ import picocli.CommandLine.Spec;
 /** The commands that write a partition to a file, and read it from one. */
 public final class ExportCommands {
   private static final int CHUNK_BYTES = 64 * 1_024;
-  private static final int BEGINNING_BYTES = 16 * 1_024; // more than an export of nothing has
-  private static final String HAS_NOTHING = " has no entries and no timers";
+  private static final int BEGINNING_BYTES = 16 * 1_024;
 
   private ExportCommands() {}
 
@@ -85,26 +84,6 @@ public final class ExportCommands {
       String why = e instanceof NoSuchFileException ? "no such file or folder"
           : e instanceof AccessDeniedException ? "permission denied" : e.getReason();
       return new CommandException(ExitCodes.FAILED, "cannot " + action + " " + file + ": " + why, e);
-    }
-  }
-
-  private static boolean isEmpty(ExportInfo export) {
-    return export.entries() == 0 && export.timers() == 0;
-  }
-
-  /** Returns the export that these first bytes hold if it has no entry and no timer; otherwise null. */
-  private static ExportInfo emptyExport(byte[] beginning) {
-    ExportReader reader = new ExportReader(ExportReader.LARGEST);
-    reader.add(Buffer.buffer(beginning));
-    reader.end();
-    try {
-      ExportLine line = reader.next();
-      while (line instanceof ExportLine.Header || line instanceof ExportLine.Task) {
-        line = reader.next();
-      }
-      return line instanceof ExportLine.End ? reader.info() : null;
-    } catch (BoroughException e) { // a line goes on, or this is no export
-      return null;
     }
   }
 
@@ -149,11 +128,9 @@ public final class ExportCommands {
     "Messages and tasks are not included; a warning counts them. FILE is replaced only by a complete export."
   })
   public static final class Export extends FileCommand {
-    private static final Set<String> FOR_ANY_SOURCE = Set.of("--output", "--allow-empty");
-    private static final Set<String> FOR_TARGET = Set.of("--from", "--backup", "--of-cluster", "--at", "--scratch");
-
-    @Option(names = "--allow-empty", description = "Replaces FILE also when the partition" + HAS_NOTHING + ".")
-    private boolean allowEmpty;
+    private static final Set<String> FOR_ANY_SOURCE = Set.of("--output");
+    private static final Set<String> FOR_TARGET =
+        Set.of("--from", "--backup", "--of-cluster", "--at", "--scratch", "--erasures-of-relatives");
 
     @Option(names = "--from", paramLabel = "FOLDER|URI", description = {
       "Reads the partition from a backup target, without a cluster; by default its newest state there."
@@ -173,6 +150,9 @@ public final class ExportCommands {
     private Long atMs;
 
     @Mixin
+    private RelativesFlag relatives;
+
+    @Mixin
     private ScratchFlag scratch;
 
     @Spec
@@ -190,7 +170,8 @@ public final class ExportCommands {
         return false;
       }
       BackupChoice choice = new BackupChoice(from, backup, cluster);
-      try (BackupTarget target = choice.open(); PartitionReplay replay = replay(target, choice.in(target))) {
+      try (BackupTarget target = choice.open(relatives.choice());
+          PartitionReplay replay = replay(target, choice.in(target))) {
         String time = TimeFlag.text(replay.timeMs());
         export(replay::exportTo, JsonObject.of("time", time, "backup", replay.backup().id().toString()));
         console().err().println("this is the state at " + time);
@@ -230,7 +211,15 @@ public final class ExportCommands {
     @Override
     protected int run(GatewayClient gateway) throws IOException, CommandException {
       InputStream lines = send(gateway, GatewayRequest.get(route("export"))).orFail().body();
-      export(out -> copyChecked(lines, out, "the response"), new JsonObject());
+      try {
+        export(out -> {
+          ExportInfo info = copyChecked(lines, out, "the response");
+          ExportItems.requireSomething(info); // a node of an earlier release exports nothing without a failure
+          return info;
+        }, new JsonObject());
+      } catch (BoroughException e) {
+        throw CommandException.of(e);
+      }
       return ExitCodes.DONE;
     }
 
@@ -240,9 +229,6 @@ public final class ExportCommands {
         info = file() == null ? write(lines, stdout()) : save(lines, file());
       } catch (FileSystemException e) {
         throw unusable("write", e);
-      }
-      if (isEmpty(info) && !allowEmpty) {
-        console().warn("borough export", "partition " + info.partition() + HAS_NOTHING);
       }
       warnOmitted("export", info.toJson());
       if (file() != null) {
@@ -266,24 +252,11 @@ public final class ExportCommands {
       part.toFile().deleteOnExit(); // after Ctrl-C
       try {
         ExportInfo info = write(lines, Files.newOutputStream(part));
-        if (isEmpty(info) && !allowEmpty && hasData(target)) {
-          throw new CommandException(ExitCodes.FAILED, "partition " + info.partition() + HAS_NOTHING + ", so " + file
-              + " is not replaced. Check the name, or give --allow-empty");
-        }
         DurableFiles.sync(part);
         DurableFiles.move(part, target);
         return info;
       } finally {
         Files.deleteIfExists(part);
-      }
-    }
-
-    private static boolean hasData(Path file) throws IOException {
-      if (!Files.exists(file) || Files.size(file) == 0) {
-        return false;
-      }
-      try (InputStream in = Files.newInputStream(file)) {
-        return emptyExport(in.readNBytes(BEGINNING_BYTES)) == null;
       }
     }
   }
@@ -292,9 +265,12 @@ public final class ExportCommands {
   @Command(name = "import", description = {
     "Stores what 'borough export' has written, of any partition of any cluster. A FILE is checked as a whole first.",
     "An import of up to maxBatchBytes (4 MiB) replaces the partition atomically. A larger one needs an empty partition,"
-        + " and is not atomic."
+        + " whose calls wait until it has ended."
   })
   public static final class Import extends FileCommand {
+    @Option(names = "--force", description = "Imports into a partition that has been erased.")
+    private boolean force;
+
     @Override
     protected int run(GatewayClient gateway) throws IOException, CommandException {
       JsonObject info;
@@ -305,23 +281,7 @@ public final class ExportCommands {
       }
       warnOmitted("import", info);
       printCounts(info);
-      if (info.getLong("entries") + info.getLong("timers") > 0) {
-        warnIfErased(gateway);
-      }
       return ExitCodes.DONE;
-    }
-
-    /** An export has no date, so only the user knows whether it precedes an erasure. */
-    private void warnIfErased(GatewayClient gateway) {
-      try {
-        GatewayResponse erasures = send(gateway, GatewayRequest.get(route("erasures")));
-        if (!erasures.isFailure() && !erasures.array().isEmpty()) { // an older cluster refuses the request
-          console().warn("borough import", "partition " + partitionName() + " has been erased; if the export is from"
-              + " before that, the erased data is back, so erase the partition again");
-        }
-      } catch (CommandException | IOException e) { // the import has succeeded nevertheless
-        console().warn("borough import", "it is unknown whether the partition has been erased: " + e.getMessage());
-      }
     }
 
     private JsonObject upload(GatewayClient gateway, Path file) throws IOException, CommandException {
@@ -339,15 +299,10 @@ public final class ExportCommands {
 
     private JsonObject upload(GatewayClient gateway, InputStream source) throws IOException, CommandException {
       PushbackInputStream in = new PushbackInputStream(source, BEGINNING_BYTES);
-      byte[] beginning = in.readNBytes(BEGINNING_BYTES); // also keeps the start of a pipe's writer out of the deadline
-      in.unread(beginning);
-      ExportInfo empty = emptyExport(beginning);
-      if (empty != null) {
-        console().warn("borough import", "the export of " + empty.partition() + HAS_NOTHING
-            + ", so its import empties the partition");
-      }
+      in.unread(in.readNBytes(BEGINNING_BYTES)); // keeps the start of a pipe's writer out of the deadline
+      RequestUri uri = force ? route("import").parameter("force", "true") : route("import");
       GatewayRequest request =
-          GatewayRequest.post(route("import")).header(HttpHeaders.CONTENT_TYPE, "application/x-ndjson").body(in);
+          GatewayRequest.post(uri).header(HttpHeaders.CONTENT_TYPE, "application/x-ndjson").body(in);
       return send(gateway, request).orFail().object();
     }
   }

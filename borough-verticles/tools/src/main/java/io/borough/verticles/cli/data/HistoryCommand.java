@@ -12,6 +12,7 @@ import io.borough.verticles.cli.http.GatewayRequest;
 import io.borough.verticles.cli.http.PartitionCommand;
 import io.borough.verticles.cli.http.RequestUri;
 import io.borough.verticles.cli.offline.BackupChoice;
+import io.borough.verticles.cli.offline.RelativesFlag;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.ProgressLines;
@@ -85,6 +86,9 @@ public final class HistoryCommand extends PartitionCommand {
   private boolean whole;
 
   @Mixin
+  private RelativesFlag relatives;
+
+  @Mixin
   private ScratchFlag scratch;
 
   private long listed;
@@ -133,7 +137,7 @@ public final class HistoryCommand extends PartitionCommand {
     PartitionGateway gateway = client == null ? null : new HttpPartitionGateway(this, client);
     ServingCluster cluster = gateway == null ? null : new ServingCluster(gateway, console());
     BackupChoice choice = new BackupChoice(from, backup, ofCluster);
-    try (BackupTarget target = choice.open()) {
+    try (BackupTarget target = choice.open(relatives.choice())) {
       BackupId any = cluster == null ? choice.in(target) : cluster.backupIn(target, choice);
       boolean hasMoment = cluster != null && cluster.makeMoment(NAME);
       long erasedAt = gateway == null || asksForNames() ? 0 : gateway.erasedAt();

@@ -2,6 +2,7 @@ package io.borough.verticles.cli.data;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.export.ExportLine;
+import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.access.AccessRole;
@@ -18,9 +19,11 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +98,13 @@ final class HttpPartitionGateway implements PartitionGateway {
   @Override
   public InputStream export(boolean exact) throws IOException, CommandException {
     RequestUri uri = exact ? route("export").parameter("exact", "true") : route("export");
-    return command.send(gateway, GatewayRequest.get(uri)).orFail().body().setMaxSilenceMs(2 * command.timeoutMs());
+    GatewayResponse response = command.send(gateway, GatewayRequest.get(uri));
+    if (!exact && response.status() == ErrorCode.NOT_FOUND.httpStatus()) { // a rewind also fills a dropped partition
+      return new SequenceInputStream(
+          new ByteArrayInputStream(ExportWriter.bytesOf(new ExportLine.Header(partition, 0, 0))),
+          new ByteArrayInputStream(ExportWriter.bytesOf(new ExportLine.End(0))));
+    }
+    return response.orFail().body().setMaxSilenceMs(2 * command.timeoutMs());
   }
 
   @Override

@@ -129,20 +129,36 @@ public final class PlanRewindsCommand extends RewindsCommand {
       new RewindsPlanner(new RewindsPlanner.Request(pattern, names, !noTimers, !keepTasks, force, cluster.nowMs()),
           target.erasures().list(route.base().id()), planFolder(), scratch)
           .write(new PlanFolder.Header(node.clusterId(), timeMs, moment), replay(target, route, scratch));
-    } catch (IOException | RuntimeException e) {
+      requireKnownNames();
+    } catch (IOException | CommandException | RuntimeException e) {
       DurableFiles.delete(planFolder());
       throw e;
     }
     show(timeMs);
   }
 
-  private void show(long timeMs) throws IOException {
-    Map<Verdict, Integer> counts = new EnumMap<>(Verdict.class);
-    Map<Verdict, StringBuilder> first = new EnumMap<>(Verdict.class);
+  /** A misspelt name would leave the partition that was meant as it is. */
+  private void requireKnownNames() throws IOException, CommandException {
     int empty = 0;
     try (PlanFolder plan = PlanFolder.open(planFolder(), false); PlanFolder.Items items = plan.items()) {
       for (Item item = items.next(); item != null; item = items.next()) {
-        empty += item.reasons().contains(RewindsPlanner.EMPTY) ? 1 : 0;
+        if (item.reasons().contains(RewindsPlanner.EMPTY)) {
+          empty++;
+          console().err().println(NameList.lineOf(item.partition()));
+        }
+      }
+    }
+    if (empty > 0) {
+      throw failure("the partitions above (" + empty + ") have been empty all along, so no plan was made; correct"
+          + " their names, or take them off the list");
+    }
+  }
+
+  private void show(long timeMs) throws IOException {
+    Map<Verdict, Integer> counts = new EnumMap<>(Verdict.class);
+    Map<Verdict, StringBuilder> first = new EnumMap<>(Verdict.class);
+    try (PlanFolder plan = PlanFolder.open(planFolder(), false); PlanFolder.Items items = plan.items()) {
+      for (Item item = items.next(); item != null; item = items.next()) {
         if (counts.merge(item.verdict(), 1, Integer::sum) <= SHOWN) {
           first.computeIfAbsent(item.verdict(), verdict -> new StringBuilder()).append("\n  ")
               .append(ListRewindsCommand.withReasons(item));
@@ -158,8 +174,5 @@ public final class PlanRewindsCommand extends RewindsCommand {
           .append(count <= SHOWN ? "" : "\n  and " + (count - SHOWN) + " more; 'borough rewinds list' has all");
     });
     print(JsonObject.of("time", TimeFlag.text(timeMs), "counts", byVerdict), text.toString());
-    if (empty > 0) {
-      console().warn(NAME, "listed partitions that have been empty all along, and may be misspelt: " + empty);
-    }
   }
 }

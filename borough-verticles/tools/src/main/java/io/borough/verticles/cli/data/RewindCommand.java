@@ -1,6 +1,7 @@
 package io.borough.verticles.cli.data;
 
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.log.Escapes;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.verticles.backup.store.BackupId;
@@ -125,7 +126,7 @@ public final class RewindCommand extends PartitionCommand {
     gateway = node;
     cluster = new ServingCluster(node, console());
     BackupChoice choice = new BackupChoice(from, backup, null);
-    try (BackupTarget target = choice.open(); ScratchFolder folder = scratch.newFolder();
+    try (BackupTarget target = choice.open(ServingCluster.RELATIVES); ScratchFolder folder = scratch.newFolder();
         PartitionReplay replay = open(target, cluster.backupIn(target, choice))) {
       rewind(target, replay, folder.path());
     } catch (BoroughException e) {
@@ -186,6 +187,9 @@ public final class RewindCommand extends PartitionCommand {
     requireNotErased(revision);
     if (!plan.hasChanges()) {
       HistoryCommand.requireNoPattern(partitionName(), replay);
+      if (unread == null && !replay.knowsPartition()) {
+        throw ErrorCode.NOT_FOUND.failure("partition " + partitionName() + " has been empty all along; check its name");
+      }
     } else if (notExact != null) {
       console().warn(NAME, notExact + " a rewind also writes what its plan does not list: feeds see a drop, all entries"
           + " get new revisions, and all timers lose their principals and failures, which the undo file lacks too");

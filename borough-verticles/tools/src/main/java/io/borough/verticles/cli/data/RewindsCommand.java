@@ -77,7 +77,7 @@ public abstract class RewindsCommand extends ClientCommand {
     if (notExact != null) {
       throw failure(notExact + " only 'borough rewind' works, for one partition at a time");
     }
-    try (BackupTarget target = choice().open(); ScratchFolder folder = scratch.newFolder()) {
+    try (BackupTarget target = choice().open(ServingCluster.RELATIVES); ScratchFolder folder = scratch.newFolder()) {
       work(gateway, target, folder.path());
     } catch (BoroughException e) {
       throw CommandException.of(e);

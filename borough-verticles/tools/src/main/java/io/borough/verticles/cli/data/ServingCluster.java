@@ -5,6 +5,7 @@ import io.borough.impl.stream.Digests;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.backup.store.RelativeErasures;
 import io.borough.verticles.cli.offline.BackupChoice;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
@@ -21,6 +22,9 @@ import java.util.stream.Stream;
 
 /** What the commands that read a partition's past ask of the cluster that serves it. One thread. */
 final class ServingCluster {
+  /** A cluster that still serves has not been succeeded, so what a relative has erased is intact in it. */
+  static final RelativeErasures RELATIVES = RelativeErasures.IGNORE;
+
   private final PartitionGateway gateway;
   private final Console console;
   private String momentFailure;

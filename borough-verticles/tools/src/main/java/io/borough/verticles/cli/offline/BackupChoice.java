@@ -7,6 +7,7 @@ import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.backup.store.RelativeErasures;
 import io.borough.verticles.cli.shell.TimeFlag;
 import java.util.Locale;
 import java.util.Map;
@@ -53,7 +54,12 @@ public final class BackupChoice {
   }
 
   public BackupTarget open() {
-    return new BackupTarget(BackupStores.open("--from", from));
+    return open(null);
+  }
+
+  /** Opens the target with a choice about the erasures of relatives, which may be null. */
+  public BackupTarget open(RelativeErasures relatives) {
+    return new BackupTarget(BackupStores.open("--from", from), relatives);
   }
 
   /** Returns the chosen backup, or the chosen cluster's newest. A damaged one is never passed over for an older one. */

@@ -64,6 +64,9 @@ public final class RestoreCommand implements Callable<Integer> {
   private String cluster;
 
   @Mixin
+  private final RelativesFlag relatives = new RelativesFlag();
+
+  @Mixin
   private final CopiesFlag copies = new CopiesFlag();
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
@@ -84,7 +87,7 @@ public final class RestoreCommand implements Callable<Integer> {
     Chain.Route route;
     Restore restore;
     Ring ring;
-    try (BackupTarget target = choice.open()) {
+    try (BackupTarget target = choice.open(relatives.choice())) {
       BackupId id = choice.in(target);
       try {
         route = skipsIncomplete ? availableRoute(target, id) : route(target, id);

@@ -4,9 +4,7 @@ import io.borough.KeyRange;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportWriter;
-import io.borough.impl.client.export.ImportDifference;
 import io.borough.impl.command.ImportFlag;
-import io.borough.options.BoroughOptions;
 import io.borough.verticles.offline.PartitionReplay;
 import io.borough.verticles.offline.history.Event.Kind;
 import io.borough.verticles.storage.stopped.AppliedWrite;
@@ -28,14 +26,11 @@ import java.util.function.Consumer;
 
 /** What a rewind would change, leave out, and fail to undo. Its memory does not grow with the partition or the log. */
 public final class RewindPlan {
-  private static final int REMOVAL_BYTES = 64; // more than a removal takes besides its key
-
   private final boolean exact;
   private final int version;
   private final EventList changes;
   private final EventList omitted;
   private final EventList notUndone;
-  private long changedBytes; // at least those of an exact import's writes
   private boolean lacksTasks;
   private boolean changesWhatHasNoRevision;
 
@@ -140,19 +135,14 @@ public final class RewindPlan {
           + "; 'borough tasks' lists them");
       ExportLine then = wanted.next();
       ExportLine now = found.next();
-      long deletes = 0; // in a row
       while (!(then instanceof ExportLine.End && now instanceof ExportLine.End)) {
         int order = ExportLine.ORDER.compare(then, now);
-        deletes = order > 0 && hasRevision(now) ? deletes + 1 : 0;
         if (then instanceof ExportLine.Task || now instanceof ExportLine.Task) {
           if (wanted.namesTasks() && !then.equals(now)) {
             addDifferentTask(order <= 0, order >= 0 ? now : null);
           }
         } else if (order > 0) {
           changesWhatHasNoRevision |= !hasRevision(now);
-          if (deletes <= ImportDifference.MAX_DELETES_IN_A_ROW + 3) { // the rest takes three keys
-            changedBytes += now.key().length() + REMOVAL_BYTES;
-          }
           changes.add(now instanceof ExportLine.Timer timer ? new Event(Kind.CANCEL_TIMER).timer(timer)
               : withPresent(new Event(Kind.DELETE).key("key", now.key()), now, null));
         } else {
@@ -161,11 +151,6 @@ public final class RewindPlan {
         then = order <= 0 ? wanted.next() : then;
         now = order >= 0 ? found.next() : now;
       }
-    }
-    long bytes = exact ? changedBytes : Files.size(selected);
-    if (bytes > BoroughOptions.DEFAULT_MAX_BATCH_BYTES) { // no route tells the node's own limit
-      notUndone.add(new Event(Kind.NOT_ATOMIC).number("bytes", bytes)
-          .say("bytes may take several writes, between which requests and messages would meet a part of the state"));
     }
   }
 
@@ -185,7 +170,6 @@ public final class RewindPlan {
   private void addDifferentTask(boolean hasEnded, ExportLine begun) {
     lacksTasks |= hasEnded;
     if (begun != null) {
-      changedBytes += begun.key().length() + REMOVAL_BYTES;
       changes.add(new Event(Kind.CANCEL_TASK).text("key", begun.key().toString()));
     }
   }
@@ -202,7 +186,6 @@ public final class RewindPlan {
     }
     if (!then.equals(now)) {
       changesWhatHasNoRevision |= !hasRevision(now);
-      changedBytes += ExportWriter.bytesOf(then, version).length;
       changes.add(then instanceof ExportLine.Timer timer ? new Event(Kind.SET_TIMER).timer(timer)
           : withPresent(new Event(Kind.PUT).key("key", then.key()).say("=").text("value", shown(then, now))
               .time("expires", expiryOf(then)), now, then));

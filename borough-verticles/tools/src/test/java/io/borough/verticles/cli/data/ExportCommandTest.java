@@ -168,38 +168,28 @@ class ExportCommandTest {
   }
 
   @Test
-  void anExportOfNothingWarnsAndReplacesNoDataUnlessThatIsAllowed() throws IOException {
+  void aMistypedPartitionIsNotExported() throws IOException {
     String good = HEADER.formatted("cart/ada", 0) + LINES;
     Path file = Files.writeString(folder.resolve("ada.jsonl"), good);
 
-    Run mistyped = command().run("export", "cart/adda", file.toString());
-
+    for (Object target : List.of("-", file, folder.resolve("new"))) {
+      Run mistyped = command().run("export", "cart/adda", target.toString());
+      assertThat(mistyped).returns(1, Run::exitCode).returns("", Run::out);
+      assertThat(mistyped.err()).contains("NOT_FOUND", "partition cart/adda has nothing to export");
+    }
     assertThat(file).hasContent(good);
     assertThat(folder.toFile().list()).containsExactly("ada.jsonl");
-    assertThat(mistyped.exitCode()).isEqualTo(2);
-    assertThat(mistyped.err()).contains("partition cart/adda has no entries and no timers", "--allow-empty");
-    assertThat(command().run("export", "cart/adda", file.toString(), "--allow-empty").err()).isEmpty();
-    assertThat(file).content().contains("\"count\":0");
-    for (Object target : List.of("-", file, folder.resolve("new"), Files.createFile(folder.resolve("touched")))) {
-      Run harmless = command().run("export", "cart/adda", target.toString());
-      assertThat(harmless.exitCode()).as(harmless.err()).isZero();
-      assertThat(harmless.err()).contains("warning: partition cart/adda has no entries and no timers");
-    }
   }
 
   @Test
-  void anImportOfNothingWarnsBeforeItIsSent() throws IOException {
-    byte[] nothing = command().run("export", "cart/nobody").bytes();
-    Path file = Files.write(folder.resolve("nothing"), nothing);
-    command().run("put", "emptied", "a", "b");
+  void anEarlierReleasesExportOfNothingEmptiesNoPartition() throws IOException {
+    Path file = Files.writeString(folder.resolve("nothing"),
+        HEADER.formatted("cart/nobody", 0) + "{\"type\":\"end\",\"count\":0}\n");
+    command().run("put", "kept", "a", "b");
 
-    Run refused = command().stdin(nothing).run("import", "n".repeat(2_000));
-    Run imported = command().run("import", "emptied", file.toString());
-
-    assertThat(List.of(refused, imported)).map(Run::exitCode).containsExactly(2, 0);
-    assertThat(List.of(refused, imported)).allSatisfy(run -> assertThat(run.err())
-        .startsWith("borough import: warning: the export of cart/nobody has no entries and no timers"));
-    assertThat(command().run("scan", "emptied").out()).isEmpty();
+    assertThat(command().run("import", "kept", file.toString()).err()).contains("PARTITION_NOT_EMPTY", "drop");
+    assertThat(command().run("get", "kept", "a").out()).isEqualTo("b");
+    assertThat(command().run("import", "unused", file.toString()).exitCode()).isZero();
   }
 
   @ParameterizedTest

@@ -638,6 +638,11 @@ class RewindCommandTest {
   }
 
   @Test
+  void aMisspeltPartitionIsNotRewound() {
+    assertThat(run("rewind", "misspelt", "--at", spoil("spelt")).err()).contains("misspelt has been empty all along");
+  }
+
+  @Test
   void aClusterWithoutALogIsRewoundToItsOwnBackupByForce() {
     try (LocalCluster other = new LocalCluster(folder.resolve("other")).withShards(1)) {
       BoroughOptions options = other.options(0).setHttpPort(0);
@@ -675,7 +680,8 @@ class RewindCommandTest {
 
       assertThat(failed("rewind", "p", "--at", time, "--force")).contains("it may be a copy", "was erased");
       assertThat(failed("rewind", "p", "--at", time, "--dry-run")).contains("was erased").doesNotContain("secret");
-      assertThat(done("history", "p") + done("export", "p")).doesNotContain("secret");
+      assertThat(done("history", "p")).doesNotContain("secret");
+      assertThat(run("export", "p").err()).contains("has nothing to export");
       assertThat(run("history", "p").err()).contains("warning: the partition was erased");
       assertThat(done("history", "p*")).isEmpty();
       assertThat(undo()).doesNotExist();

@@ -170,8 +170,12 @@ class RewindsCommandTest {
 
     stdin = rewinds(0, "list", "compensate") + "a/calm\na/misspelt\na/calm\n";
     folder = Files.createDirectory(folder.resolve("second"));
+    assertThat(rewinds(ExitCodes.FAILED, "plan", "--list", "-", "--at", time, "--force"))
+        .contains("empty all along", "a/misspelt").doesNotContain("a/calm");
+    assertThat(plan()).doesNotExist();
+    stdin = stdin.replace("a/misspelt\n", "");
     assertThat(rewinds(0, "plan", "--list", "-", "--at", time, "--force"))
-        .contains("forced: 2", "a/sent  send", "a/calm  not-written", "a/misspelt  empty", "may be misspelt: 1");
+        .contains("forced: 2", "a/sent  send", "a/calm  not-written");
     rewinds(0, "apply");
     assertThat(values("a/sent", "a/task")).containsOnly("good");
   }
@@ -337,7 +341,7 @@ class RewindsCommandTest {
     for (String name : names) {
       await(node.admin().startErasure(name));
       Buffer past = buffer(Files.readAllBytes(plan().resolve(names.indexOf(name) + ".past")));
-      await(node.partition(name).importFrom(new ListStream<>(List.of(past), null)));
+      await(node.partition(name).importOverErasure(new ListStream<>(List.of(past), null)));
     }
     put("later", "i/written");
 
@@ -360,29 +364,27 @@ class RewindsCommandTest {
   private void killMidway(String name) throws IOException {
     String past = Files.readString(plan().resolve("0.past"));
     forget('.', 'r');
-    assertThatThrownBy(() -> await(node.partition(name).importFrom(
+    assertThatThrownBy(() -> await(node.partition(name).importOverErasure(
         new ListStream<>(List.of(buffer(past.substring(0, 250_000))), null)))).hasMessageContaining("has stopped");
   }
 
   @Test
-  void withoutTheLogWhatWasWrittenAfterAPartOfARewindIsKept() throws IOException {
+  void withoutTheLogAPartOfARewindIsLeftAlone() throws IOException {
     planLargeRewind("j");
     killMidway("j");
-    put("later", "j");
     for (String subcommand : List.of("apply", "undo")) {
       assertThat(rewinds(ExitCodes.LEFT_ALONE, subcommand, "--no-log")).contains("j has a part of the interrupted");
-      assertThat(values("j")).containsExactly("later");
+      assertThat(await(node.partition("j").timers(null, 1))).as("the flag of its import").hasSize(1);
     }
   }
 
   @Test
-  void withoutTheLogWhatWasWrittenAfterAnErasureAndAPartOfARewindIsKept() throws IOException {
+  void withoutTheLogAPartOfARewindAfterAnErasureIsLeftAlone() throws IOException {
     planLargeRewind("k");
     await(node.admin().startErasure("k"));
     killMidway("k");
-    put("later", "k");
     assertThat(rewinds(ExitCodes.LEFT_ALONE, "apply", "--no-log")).contains("k was erased, and its write may have");
-    assertThat(values("k")).containsExactly("later");
+    assertThat(await(node.partition("k").timers(null, 1))).as("the flag of its import").hasSize(1);
   }
 
   @Test

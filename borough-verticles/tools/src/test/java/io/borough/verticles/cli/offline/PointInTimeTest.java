@@ -156,7 +156,8 @@ class PointInTimeTest {
     assertThat(effects).as("the writes that the log lacks, seed %d", seed).isEmpty();
     states.forEach((timeMs, state) -> {
       Run export = from(target, "export", "model", "--at", TimeFlag.text(timeMs));
-      assertThat(export.err()).contains("the state at " + TimeFlag.text(timeMs));
+      assertThat(export.err())
+          .contains(state.isEmpty() ? "has nothing to export" : "the state at " + TimeFlag.text(timeMs));
       assertThat(export.out().lines().map(JsonObject::new).filter(line -> line.containsKey("key"))
           .collect(Collectors.toMap(line -> line.getString("key"), line -> line.getString("value"))))
           .as("seed %d", seed).isEqualTo(state);

@@ -198,7 +198,8 @@ class ErasureCommandsTest {
 
     assertThat(borough(ADMIN, "erase", "sender/1", "sender/2").err()).contains("sender/2 has sent messages")
         .doesNotContain("sender/1 has sent");
-    assertThat(borough(ADMIN, "import", "sender/1", export).err()).contains("sender/1 has been erased");
+    assertThat(borough(ADMIN, "import", "sender/1", export).err()).contains("sender/1 has been erased", "--force");
+    assertThat(borough(ADMIN, "import", "sender/1", export, "--force").exitCode()).isZero();
   }
 
   @Test

@@ -82,16 +82,6 @@ class RewindPlanTest {
   }
 
   @Test
-  void aRewindThatMayTakeSeveralWritesNeedsForce() throws IOException {
-    RewindPlan large = plan("x".repeat(4 << 20), "small");
-
-    assertThat(large.toText()).contains("not-atomic");
-    assertThat(large.needsForce()).isTrue();
-    assertThat(plan("x".repeat(4 << 20), "x".repeat(4 << 20)).needsForce()).isFalse();
-    assertThat(plan("small", "x".repeat(4 << 20)).needsForce()).isFalse();
-  }
-
-  @Test
   void whatHasExpiredIsLeftOutAndWhatIsEqualIsNoChange() throws IOException {
     Path past = export("past", entry("a", 1_000), new ExportLine.Anchor(buffer("b"), 2_000), entry("b1", 0),
         entry("c", 9_000), entry("ä", 0), timer("a"));
