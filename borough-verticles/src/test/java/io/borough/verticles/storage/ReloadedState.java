@@ -20,7 +20,7 @@ public final class ReloadedState {
       "HoldApplier.position", "HoldApplier.changedIndex", "SessionTable.index", "SessionTable.timeMs",
       "ReplyTable.index", "ReplyTable.nextExpiryMs", "ReplySession.mostReplies", "ErasureTable.replies",
       "ErasureTable.bounded", "ErasureTable.index", "ErasureTable.timersMs", "StoreMemory.emptyRanges",
-      "FloorApplier.markRevision");
+      "FloorApplier.markRevision", "OpenImports.latest");
 
   private ReloadedState() {}
 

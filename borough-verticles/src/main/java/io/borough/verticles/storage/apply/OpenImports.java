@@ -8,7 +8,7 @@ import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.borough.verticles.storage.rocks.ReadableDb;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -20,7 +20,7 @@ import org.rocksdb.RocksIterator;
  * <p>Threads: any may call the public methods. The others belong to the thread that applies.
  */
 public final class OpenImports {
-  private final Set<String> partitions = ConcurrentHashMap.newKeySet();
+  private final Set<String> partitions = new ConcurrentSkipListSet<>();
   private volatile Since latest = new Since();
 
   /** A moment before a read. It leads to the imports that have ended later, and only readers keep it alive. */

@@ -178,7 +178,7 @@ class ErasureCommandsTest {
   }
 
   @Test
-  void theCommandsWarnOfMessagesThatStayAndOfAnImportAfterAnErasure() {
+  void anErasureWarnsOfMessagesThatStayAndAnImportOverItNeedsForce() {
     for (Borough each : cluster.nodes()) {
       await(each.deployActor("sender/*", () -> new PartitionActor() {
         @Override
