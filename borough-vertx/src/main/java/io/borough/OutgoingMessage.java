@@ -25,8 +25,8 @@ public interface OutgoingMessage {
    * Has a refusal of the message call a method of the sender's own service; otherwise as {@link #onRefusal(Payload)}.
    *
    * @param service the interface of the sender's service
-   * @param call calls one {@link Internal} method of its argument, at once, as for
-   *     {@link Turn#send(Class, String, Consumer)}
+   * @param call calls one method of its argument, at once, as for {@link Turn#send(Class, String, Consumer)}: the
+   *     message's own method, or an {@link Internal} one
    * @param <S> the interface
    */
   default <S> void onRefusal(Class<S> service, Consumer<S> call) {

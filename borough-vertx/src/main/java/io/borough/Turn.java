@@ -229,7 +229,7 @@ public interface Turn extends ReadTurn {
    *
    * <pre>{@code
    * turn().send(Account.class, "account/" + to, other -> other.credit(cents))
-   *     .onRefusal(Account.class, me -> me.refund(cents));
+   *     .onRefusal(Account.class, me -> me.credit(cents));
    * }</pre>
    *
    * @param service the interface of the receiver's service

@@ -952,10 +952,6 @@ public final class Program {
     report.accept("a later retry", "by a header: " + RetryLater.fromHeader("120", "busy").delay());
     BoroughOptions strict = new BoroughOptions(JsonObject.of("schemaCheck", "STRICT", "stopTimeoutMs", "1m"));
     report.accept("options", "of level 13: " + List.of(strict.getSchemaCheck(), strict.getStopTimeoutMs()));
-    BoroughOptions streams = new BoroughOptions(
-        JsonObject.of("stream", JsonObject.of("maxWindowBytes", "4MiB")));
-    report.accept("options", "of the release 13.1: "
-        + List.of(streams.getStream().getMaxWindowBytes(), true)); // spent sources are always refused
     report.accept("a request without a caller", "its exchange is " + new FakeRequest(null).exchange());
     report.accept("a time by cron", LEAP_DAYS.next(Instant.parse("2017-01-01T00:00:00Z")).toString());
     report.accept("a principal", Principal.of("ada", JsonObject.of("staff", true)).claims().encode());

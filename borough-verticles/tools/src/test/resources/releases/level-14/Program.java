@@ -1063,9 +1063,6 @@ public final class Program {
     report.accept("a later retry", "by a header: " + RetryLater.fromHeader("120", "busy").delay());
     BoroughOptions strict = new BoroughOptions(JsonObject.of("schemaCheck", "STRICT", "stopTimeoutMs", "1m"));
     report.accept("options", "of level 13: " + List.of(strict.getSchemaCheck(), strict.getStopTimeoutMs()));
-    BoroughOptions streams = new BoroughOptions(
-        JsonObject.of("stream", JsonObject.of("maxWindowBytes", "4MiB")));
-    report.accept("options", "the window: " + streams.getStream().getMaxWindowBytes());
     RequestOptions untimed = new RequestOptions().setIdempotent(true);
     RequestOptions timed = new RequestOptions().setTimeoutMs(untimed.getTimeoutMs());
     Map.of("none", untimed, "a copy of none", new RequestOptions(untimed), "the default's value", timed,

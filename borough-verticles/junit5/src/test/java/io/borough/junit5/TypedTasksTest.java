@@ -304,8 +304,8 @@ class TypedTasksTest {
         turn -> mail.apply(turn).onFailure(Desk.class, Desk::log),
         turn -> turn.ask(Desk.class, "till/other", Desk::log).onSuccess(Desk.class, Desk::log),
         turn -> turn.ask(Desk.class, "till/other", Desk::log).onFailure(Desk.class, Desk::log),
-        turn -> turn.send(Desk.class, "till/other", Desk::log).onRefusal(Desk.class, Desk::log),
-        turn -> turn.send(Desk.class, "till/other", Desk::log).onRefusal(named),
+        turn -> turn.send("elsewhere", Payload.of("x")).onRefusal(Desk.class, Desk::log),
+        turn -> turn.send("elsewhere", Payload.of("x")).onRefusal(named),
         turn -> turn.ask("till/other", named, named))
         .forEach(steps -> assertThatThrownBy(() -> begin(borough, "till/open", steps))
             .hasMessageContainingAll("log", "mark it @Internal"));

@@ -64,8 +64,7 @@ public final class RecordedCall {
 
   /** Returns the request of a call that undoes a message, as for a turn. */
   public static <S> Payload ofUndo(OutgoingMessage message, Class<S> service, Consumer<S> call) {
-    return refusing(message instanceof TurnWrites writes ? writes : null,
-        () -> record(service, call).asCallback().request());
+    return refusing(message instanceof TurnWrites writes ? writes : null, () -> record(service, call).request());
   }
 
   /** Returns this call. Throws {@code INVALID_ARGUMENT} if a request can make it too. */

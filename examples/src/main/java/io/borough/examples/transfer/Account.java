@@ -1,6 +1,5 @@
 package io.borough.examples.transfer;
 
-import io.borough.Internal;
 import io.borough.Shared;
 
 // snippet: transfer-interface
@@ -14,10 +13,6 @@ public interface Account {
 
   /** Adds money. An account that was not opened refuses it. */
   void credit(long cents);
-
-  /** Takes back the money of a refused transfer. Only Borough calls it. */
-  @Internal
-  void refund(long cents);
 
   /** Returns the balance in cents. */
   @Shared

@@ -18,17 +18,12 @@ public final class AccountActor extends ServiceActor implements Account {
     }
     balance.set(funds() - cents);
     turn().send(Account.class, "account/" + to, other -> other.credit(cents))
-        .onRefusal(Account.class, me -> me.refund(cents));
+        .onRefusal(Account.class, me -> me.credit(cents));
   }
 
   @Override
   public void credit(long cents) {
     balance.set(funds() + checked(cents));
-  }
-
-  @Override
-  public void refund(long cents) {
-    credit(cents);
   }
 
   private long funds() {

@@ -76,11 +76,15 @@ public final class TurnOutbox {
       if (given.derived() != null) {
         return given.derived();
       }
-      String method = payload.headers().stream().filter(header -> header.name().equalsIgnoreCase(ServiceActor.METHOD))
-          .map(PayloadHeader::value).findFirst().orElse("");
+      String method = method();
       Cause cause = given.orElse(ofTurn);
       int place = counts.merge(new Series(cause, receiver, method), 1, Integer::sum);
       return cause.then("message", receiver, method, Integer.toString(place));
+    }
+
+    private String method() {
+      return payload.headers().stream().filter(header -> header.name().equalsIgnoreCase(ServiceActor.METHOD))
+          .map(PayloadHeader::value).findFirst().orElse("");
     }
 
     /** Makes the message a question without callbacks. */
@@ -106,7 +110,12 @@ public final class TurnOutbox {
           throw ErrorCode.INVALID_ARGUMENT.failure("the message to " + receiver + " has its onRefusal already");
         }
         onRefusal = StoredMessage.encode(stored);
-        turn.local.rules().checkCallback(turn.partition(), undo.headers().get(ServiceActor.METHOD));
+        String method = undo.headers().get(ServiceActor.METHOD);
+        if (method().equals(method)) { // whoever may call the message's method gains nothing by its undo
+          turn.local.rules().checkMethod(turn.partition(), undo);
+        } else {
+          turn.local.rules().checkCallback(turn.partition(), method);
+        }
         return turn.count(onRefusal.heldBytes());
       });
     }

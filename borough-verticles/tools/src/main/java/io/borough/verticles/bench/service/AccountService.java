@@ -1,6 +1,5 @@
 package io.borough.verticles.bench.service;
 
-import io.borough.Internal;
 import io.borough.ServiceActor;
 import io.borough.Shared;
 import io.borough.Subscribers;
@@ -17,7 +16,6 @@ public interface AccountService {
   void transfer(long number, String to, long cents);
 
   /** Credits this account. */
-  @Internal
   void credit(long number, long cents);
 
   /** Streams the numbers of the transfers whose credits are committed from now on. */
