@@ -4,7 +4,6 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.Borough;
 import io.borough.Channel;
 import io.borough.ItemStream;
 import io.borough.Partition;
