@@ -262,8 +262,8 @@ public final class ClusterClient {
   private Future<Payload> requestObserved(String partition, Payload payload, RequestOptions given,
       List<String> callStack, CallOrigin origin, RunPlace place) {
     ClientState.Parts parts = state.parts();
-    Payload own = PayloadCopies.withHeaders( // an interceptor may let the request go on later
-        payload == null ? Payload.of(null) : PayloadCopies.snapshot(payload), given.getHeaders());
+    Payload kept = payload == null ? Payload.of(null) : PayloadCopies.snapshot(payload); // an interceptor may wait
+    Payload own = PayloadCopies.withHeaders(kept, given.getHeaders());
     RequestOptions options = new RequestOptions(given).setHeaders(MultiMap.caseInsensitiveMultiMap());
     CallTarget target =
         CallTarget.of(options.isRead() ? Kind.READ : Kind.REQUEST, partition, patternOf(partition), own.headers());
