@@ -863,9 +863,7 @@ public interface Borough {
    * @param function makes the rows of an entry
    * @return the view
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when an argument is null or malformed, or when
-   *     this node has declared the view with a higher version, or with this version and other partitions or keys; on a
-   *     client also for a function of {@link ViewFunction#ofValue(String, Class, java.util.function.BiFunction) a
-   *     value} or a table, which only data nodes compare with the stored schemas
+   *     this node has declared the view with a higher version, or with this version and other partitions or keys
    */
   View view(String name, int version, String partitions, ViewFunction function);
 

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.borough.Listing;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Subscribers;
@@ -86,7 +87,7 @@ class TurnInputTest {
   /** Begins an upload, which fails after its first bytes if {@code breaks}. */
   private Future<Payload> upload(boolean breaks) {
     return Future.future(reply -> caller.runOnContext(now -> node.client.request("actor-a",
-        Payload.of("").stream("file", file.add(List.of(KEY), breaks ? 1 : 2)), new RequestOptions())
+        Payload.of("").stream("file", file.add(new Listing<>(List.of(KEY), breaks), 1)), new RequestOptions())
         .onComplete(reply)));
   }
 

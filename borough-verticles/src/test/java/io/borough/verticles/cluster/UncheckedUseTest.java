@@ -2,7 +2,6 @@ package io.borough.verticles.cluster;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.Payload;
@@ -60,12 +59,14 @@ class UncheckedUseTest {
   }
 
   @Test
-  void aClientRefusesAViewOfDeclaredStateWhichItCannotCompareWithTheSchemas() {
-    Borough client = Borough.create(new BoroughOptions().setRole(Role.CLIENT).setBase(List.of("127.0.0.1:1")));
-    client.view("raw", 1, "order/*", (partition, entry) -> List.of()); // the client is never started
+  void aClientSaysThatItsViewIsNotComparedWithTheSchemas() {
+    try (CapturedLog log = new CapturedLog()) {
+      Borough client = Borough.create(new BoroughOptions().setRole(Role.CLIENT).setBase(List.of("127.0.0.1:1")));
+      client.view("raw", 1, "order/*", (partition, entry) -> List.of()); // the client is never started
+      client.view("typed", 1, "order/*",
+          ViewFunction.ofValue(ValueDeclaration.of("total", Long.class, 0L), (partition, total) -> List.of()));
 
-    assertThatThrownBy(() -> client.view("typed", 1, "order/*",
-        ViewFunction.ofValue(ValueDeclaration.of("total", Long.class, 0L), (partition, total) -> List.of())))
-        .hasMessageContainingAll("the view typed", "data nodes");
+      assertThat(log.text()).contains("The view typed is declared on a client").doesNotContain("The view raw");
+    }
   }
 }

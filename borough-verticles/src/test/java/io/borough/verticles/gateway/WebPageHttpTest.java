@@ -169,7 +169,8 @@ class WebPageHttpTest {
     guarded(gateway.send("PUT", "/partitions/p/entries/k", "<script>"), 204);
     guarded(gateway.ask("GET", "/partitions/p/entries/k"), 200);
     guarded(gateway.ask("HEAD", "/partitions/p/entries/k"), 200);
-    guarded(gateway.ask("GET", "/partitions/p/entries/k", "If-None-Match: \"1\""), 304);
+    String tag = gateway.ask("HEAD", "/partitions/p/entries/k").header("ETag");
+    guarded(gateway.ask("GET", "/partitions/p/entries/k", "If-None-Match: " + tag), 304);
     guarded(gateway.ask("GET", "/partitions/p/entries"), 200);
     guarded(gateway.ask("GET", "/partitions/p/entries/none"), 404);
     guarded(gateway.send("POST", "/partitions/p/requests", ""), 200);

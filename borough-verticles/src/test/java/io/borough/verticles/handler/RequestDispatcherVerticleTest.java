@@ -344,8 +344,8 @@ class RequestDispatcherVerticleTest {
   @Test
   void theStreamsOfAReplyOverThePlainBusAreGivenUp() {
     await(client.exposed().add("desk", "orders", new BusOptions(), pattern -> { }));
-    assertThatThrownBy(() -> await(vertx.eventBus().request("desk", "stream")))
-        .hasMessageContainingAll("UNREADABLE_REPLY", "[endless]");
+    assertThat(logOf(() -> assertThatThrownBy(() -> await(vertx.eventBus().request("desk", "stream")))
+        .hasMessageContaining("UNREADABLE_REPLY"))).contains("[endless]");
     Awaitility.await().until(() -> client.streams().stats().sending() + client.streams().stats().receiving() == 0);
   }
 }

@@ -305,11 +305,12 @@ public final class ClientNode extends AbstractNode {
 
   @Override
   public View view(String name, int version, String partitions, ViewFunction function) {
+    View view = super.view(name, version, partitions, function);
     if (ActorCalls.declarationOf(function) != null) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the view " + name + " reads declared state, whose renamed fields a"
-          + " client cannot notice. Declare it on the data nodes, and read it here by view(name)");
+      LOG.warn("The view " + name + " is declared on a client, which has no schemas: it reads a renamed field of an"
+          + " entry that is not migrated as null or 0. Declare the view on data nodes alone to have that checked");
     }
-    return super.view(name, version, partitions, function);
+    return view;
   }
 
   @Override

@@ -126,7 +126,7 @@ class EarlierBuildTest {
   @Test
   void aRingOfALaterLevelKeepsItsPauseAndItsSplitInAMessage() {
     Ring later = busy(FeatureLevel.NEWEST + 1);
-    assertThat(Ring.readFrom(reader(hex(later) + "00" + "ffff"))).isEqualTo(later); // no flag of task settings
+    assertThat(Ring.readFrom(reader(hex(later) + "0000" + "ffff"))).isEqualTo(later); // no task settings, no keys
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.borough.BlockingCall;
+import io.borough.Internal;
 import io.borough.error.HandlerException;
 import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.spi.TypedTasks.Callback;
@@ -65,14 +66,17 @@ class RecordingFunctionsTest {
 
     Receipt receipt();
 
+    @Internal
     void pay(long cents);
 
+    @Internal
     void noted(String text, boolean urgent);
 
     String print() throws IOException;
 
     Future<String> find();
 
+    @Internal
     Future<Void> reverse(String id);
 
     default boolean owes() {

@@ -77,7 +77,7 @@ class CaCommandTest {
     assertThat(identity("shop").isNode()).isFalse();
     assertThat(List.of("127.0.0.1", "::1", "localhost")).allMatch(identity("shop")::names);
     load("shop", Role.CLIENT, "my_shop");
-    assertThatThrownBy(() -> load("shop", Role.DATA, "my_shop")).hasMessageContaining("it is a client's");
+    assertThatThrownBy(() -> load("shop", Role.DATA, "my_shop")).hasMessageContaining("shop is a client's");
   }
 
   @Test
