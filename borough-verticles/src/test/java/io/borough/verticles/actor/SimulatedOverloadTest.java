@@ -301,6 +301,10 @@ class SimulatedOverloadTest extends OverloadContract {
   @CsvSource({"actor/slow, 33, poll 500, 1, 1000", "actor/slow, 36, poll 500, 5, 3000",
       "actor/slow, 33, poll 500, 40, 300", "actor/%d, 680, block, 3, 1000", "handled/%d, 680, block, 3, 2000"})
   void impatientCallersGetNoPatientOneRefused(String partitions, int callers, String what, int probes, int probeMs) {
+    // After only a cheap call the scheduler would begin most callers at once, and the probes would find no line.
+    for (int i = 0; i < 10; i++) {
+      scenario.await(send(partitions.formatted(i), what.equals("block") ? what : "cheap"));
+    }
     Callers patient = new Callers(20_000);
     for (int i = 0; i < callers; i++) {
       patient.add(partitions.formatted(i), what);
@@ -314,7 +318,7 @@ class SimulatedOverloadTest extends OverloadContract {
       }
     }
     assertThat(patient.failures).isEmpty();
-    assertThat(probed.subList(probes, probed.size())).noneMatch(Future::succeeded);
+    assertThat(probed).noneMatch(Future::succeeded);
   }
 
   @Test
