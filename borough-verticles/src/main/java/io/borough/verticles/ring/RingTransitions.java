@@ -100,7 +100,7 @@ final class RingTransitions {
       return risen;
     }
     return risen.withBackups(hasTarget ? ring.backups().want() : ring.backups()).withEpoch(risen.epoch())
-        .withFormerKeys(FormerKeys.atRise(ring));
+        .withFormerKeys(FormerKeys.atRise(ring, hasTarget));
   }
 
   /** Marks nodes that are UP or JOINING as DOWN. */

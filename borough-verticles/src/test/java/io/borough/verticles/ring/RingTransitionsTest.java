@@ -11,7 +11,9 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.message.RingMessages.JoinRequest;
 import io.borough.impl.message.RingMessages.MoveCompleted;
 import io.borough.impl.message.RingMessages.ReplicaLost;
+import io.borough.impl.topology.ClusterIds;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.FormerKeys;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -103,6 +105,17 @@ class RingTransitionsTest {
         .as("n2 has gone back to a version of level 1").isSameAs(raised);
     Ring left = again.withNode(again.node(nodeId("n2")).withState(NodeState.LEFT));
     assertThat(RingTransitions.raised(left, both, false).featureLevel()).isEqualTo(3);
+  }
+
+  @Test
+  void aRecoveredClusterWithoutATargetRisesToKeysByName() {
+    RingNode node = new RingNode(nodeId("n"), "i", "h", 1, 2, 3, 4, "", 1, NodeState.UP, 14);
+    Ring recovered = Ring.founded("c", ClusterIds.of(new UUID(1, 2), 13), node, new UUID(3, 4), 1, UUID::randomUUID)
+        .withEpoch(Ring.EPOCH_LEAP);
+    Map<NodeId, Integer> levels = Map.of(nodeId("n"), 15);
+
+    assertThat(RingTransitions.raised(recovered, levels, false)).returns(false, FormerKeys::areGiven);
+    assertThat(RingTransitions.raised(recovered, levels, true)).returns(true, FormerKeys::areGiven);
   }
 
   @Test

@@ -34,9 +34,14 @@ public enum FormerKeys {
     return level < FeatureLevel.LEVEL_15 ? ClusterIds.foundingLevelOf(clusterId) < FeatureLevel.LEVEL_14 : areKept;
   }
 
-  /** Returns the state with which a ring of level 14 rises. An earlier release may just have restored its cluster. */
-  public static FormerKeys atRise(Ring ring) {
-    boolean isRestored = ring.backups().resting() || ring.mayBeRestored() && ring.backups().complete().number() == 0;
+  /**
+   * Returns the state with which a ring of level 14 rises. An earlier release may just have restored its cluster.
+   *
+   * @param hasTarget whether backups have a target. Without one, no backup would ever end the former keys
+   */
+  public static FormerKeys atRise(Ring ring, boolean hasTarget) {
+    boolean isRestored =
+        ring.backups().resting() || hasTarget && ring.mayBeRestored() && ring.backups().complete().number() == 0;
     return isRestored && areGiven(ring) ? KEPT : NONE;
   }
 

@@ -59,10 +59,10 @@ class FormerKeysTest {
 
   @Test
   void onlyAClusterThatWasFoundedBelowLevel14AndIsJustRestoredKeepsThemAtTheRise() {
-    assertThat(FormerKeys.atRise(founded(13, 14))).isEqualTo(FormerKeys.NONE);
-    assertThat(FormerKeys.atRise(founded(13, 14).withBackups(RingBackups.RESTORED))).isEqualTo(FormerKeys.KEPT);
-    assertThat(FormerKeys.atRise(founded(13, 14).withEpoch(Ring.EPOCH_LEAP))).isEqualTo(FormerKeys.KEPT);
-    assertThat(FormerKeys.atRise(founded(14, 14).withBackups(RingBackups.RESTORED))).isEqualTo(FormerKeys.NONE);
+    assertThat(FormerKeys.atRise(founded(13, 14), true)).isEqualTo(FormerKeys.NONE);
+    assertThat(FormerKeys.atRise(founded(13, 14).withBackups(RingBackups.RESTORED), false)).isEqualTo(FormerKeys.KEPT);
+    assertThat(FormerKeys.atRise(founded(13, 14).withEpoch(Ring.EPOCH_LEAP), true)).isEqualTo(FormerKeys.KEPT);
+    assertThat(FormerKeys.atRise(founded(14, 14).withBackups(RingBackups.RESTORED), true)).isEqualTo(FormerKeys.NONE);
   }
 
   @Test
