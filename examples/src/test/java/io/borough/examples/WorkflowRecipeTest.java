@@ -119,13 +119,12 @@ class WorkflowRecipeTest {
   // snippet: workflow-replies
   static String quote(Flow flow, List<String> suppliers) {
     for (String supplier : suppliers) {
-      Step<Optional<String>> wait = flow.signal(REPLY, Duration.ofDays(1));
       try {
         flow.callBlockingTask("ask-" + supplier, Agency.class, agency -> agency.book(supplier)).await();
       } catch (HandlerException refusal) {
         continue;
       }
-      Optional<String> reply = wait.await();
+      Optional<String> reply = flow.signal(REPLY, Duration.ofDays(1)).await();
       if (reply.isPresent()) {
         return reply.get();
       }

@@ -133,6 +133,55 @@ class UnreadSignalsTest {
     assertThat(memory.written.result).isEqualTo("abc and no more");
   }
 
+  private static String raceBesideALeftWait(Flow flow, String input) {
+    flow.signal(NOTE);
+    Step<String> reply = flow.signal(NOTE);
+    return flow.first("answer", reply, flow.sleep("limit", Duration.ofHours(1))) == reply ? reply.await() : "no reply";
+  }
+
+  @Test
+  void aLeftWaitDoesNotCostTheRaceOfABlockedRunItsReply() {
+    RunInMemory memory = new RunInMemory(UnreadSignalsTest::raceBesideALeftWait);
+    memory.load((flow, input) -> {
+      throw new IllegalStateException("a faulty release");
+    });
+    memory.signal("300 euros");
+    memory.pass(Duration.ofHours(2));
+    memory.load(UnreadSignalsTest::raceBesideALeftWait);
+
+    memory.retry();
+
+    assertThat(memory.written.result).isEqualTo("300 euros");
+  }
+
+  @Test
+  void aLeftWaitDoesNotCostARaceWithALateTimerItsReply() {
+    RunInMemory memory = new RunInMemory(UnreadSignalsTest::raceBesideALeftWait);
+    memory.pass(Duration.ofHours(1));
+
+    memory.signal("300 euros");
+
+    assertThat(memory.written.result).isEqualTo("300 euros");
+  }
+
+  @Test
+  void leftWaitsDoNotCountAsOpenSteps() {
+    RunInMemory memory = new RunInMemory((flow, input) -> {
+      for (int i = 0; i < 150; i++) {
+        flow.signal(NOTE, Duration.ofDays(1));
+        work(flow, "ask-" + i);
+      }
+      return flow.signal(NOTE).await();
+    });
+    for (int i = 0; i < 150; i++) {
+      finishWork(memory);
+    }
+
+    memory.signal("300 euros");
+
+    assertThat(memory.written.result).isEqualTo("300 euros");
+  }
+
   @Test
   void aLeftWaitKeepsTheSignalThatItHasTakenInAnEarlierRelease() {
     RunInMemory memory = afterRefusals(1);

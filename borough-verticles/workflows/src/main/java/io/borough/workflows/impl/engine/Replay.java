@@ -566,8 +566,8 @@ public final class Replay<I, R> {
     begun.add(newStep(row, call));
     requireAtMost(MAX_STEPS, row.place + 1, "steps. Give each step a batch of items, or use child or continueWith",
         row);
-    requireAtMost(MAX_OPEN_STEPS, run.open().stream().filter(each -> !each.detached).count()
-        + begun.stream().filter(each -> each.row.kind != Kind.COMMIT && each.row.kind != Kind.FIRST).count(),
+    requireAtMost(MAX_OPEN_STEPS, run.open().stream().filter(this::countsAsOpen).count() + begun.stream()
+        .filter(each -> countsAsOpen(each.row) && each.row.kind != Kind.COMMIT && each.row.kind != Kind.FIRST).count(),
         "open steps. Await some steps before further ones begin", row);
     requireAtMost(MAX_OUTCOME_BYTES, run.outcomeBytes(), "bytes of outcomes. " + LARGE_DATA, row);
     if (run.row.named) {
@@ -576,6 +576,11 @@ public final class Replay<I, R> {
     requireAtMost(MAX_ARGUMENT_BYTES, run.unsentBytes() + begun.stream().mapToLong(NewStep::argumentBytes).sum(),
         "bytes of arguments in steps that begin together. Await some steps before further ones begin", row);
     return row;
+  }
+
+  /** The method of a named run may leave any number of waits for signals, which stay open. */
+  private boolean countsAsOpen(StepRow step) {
+    return !step.detached && !(run.row.named && step.kind == Kind.SIGNAL);
   }
 
   private NewStep newStep(StepRow row, DescribedCall<?> call) {

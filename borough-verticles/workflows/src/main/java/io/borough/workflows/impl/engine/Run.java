@@ -610,10 +610,15 @@ public final class Run<I, R> implements ReplayedRun {
     assert checkProgress();
   }
 
-  /** Gives waiting signals to open steps, and returns whether there were any. */
+  /**
+   * Gives waiting signals to open steps, and returns whether there were any. The rivals of a named run's race come
+   * first, because a sleep may decide the race before a replay claims the signal from another wait.
+   */
   private boolean passSignals(Instant now) {
+    List<Integer> rivals = open.stream().filter(step -> row.named && step.kind == Kind.FIRST)
+        .flatMap(race -> race.rivals.stream()).toList();
     boolean passed = false;
-    for (StepRow step : List.copyOf(open)) {
+    for (StepRow step : open.stream().sorted(Comparator.comparing(each -> !rivals.contains(each.number))).toList()) {
       step.signal = step.kind == Kind.SIGNAL && step.state == State.OPEN ? inbox.next(step.givenName()) : 0;
       if (step.signal != 0) {
         abandon(step);
