@@ -35,8 +35,9 @@ import java.util.function.Consumer;
  *
  * <p>Fields and local variables do not outlast a step, and code outside of an action runs in every step. So keep sums
  * in values, and do what must happen once when a walk has completed with true. Borough rehearses each step that
- * leaves rows, and fails it if the result depends on where it ends. A rehearsal is discarded, and its walks complete
- * with true early, so leave effects outside of the turn to messages, tasks and {@link Turn#onCommit}.
+ * leaves rows, and fails it if the result depends on where it ends, or if it keeps something of its rows in a field or
+ * a local variable. A rehearsal is discarded, and its walks complete with true early, so leave effects outside of the
+ * cluster to tasks and {@link Turn#onCommit}.
  *
  * <p>Thread: the actor's context, until the step ends.
  */
@@ -99,8 +100,10 @@ public final class Migration {
     return turn.get(value.key()).map(stored -> {
       if (stored != null) {
         T previous = value.decode(codec, stored);
-        turn.delete(value.key());
-        action.accept(previous);
+        ((TableWalks) turn).runAction(() -> {
+          turn.delete(value.key());
+          action.accept(previous);
+        });
       }
       progress.put(part, ENDED);
       return true;
@@ -170,26 +173,27 @@ public final class Migration {
       return ((TableWalks) turn).postponeRows(table.declared.key(), after).map(false);
     }
     return ((TableWalks) turn).nextRows(table.declared.key(), after, Arrays.asList(action, actor)).map(rows -> {
-      for (Entry entry : rows.entries()) {
-        Page.Row<K, V> row = table.row(entry);
-        actor.conversion = new RowConversion(turn, table.declared, entry);
-        try {
-          action.accept(row.key(), row.value());
-          actor.conversion.end();
-        } finally {
-          actor.conversion = null;
-        }
-      }
       List<Entry> passed = rows.entries();
+      ((TableWalks) turn).runAction(() -> passed.forEach(entry -> convert(table, entry, action)));
       if (!rows.more()) {
         progress.put(part, ENDED);
       } else if (!passed.isEmpty()) {
         progress.put(part, TableRange.cursorOf(passed.get(passed.size() - 1).key()));
       }
       hasLeftRows |= rows.more();
-      rows.onPassed().run();
       return !rows.more();
     });
+  }
+
+  private <K, V> void convert(Table<K, V> table, Entry entry, BiConsumer<K, V> action) {
+    Page.Row<K, V> row = table.row(entry);
+    actor.conversion = new RowConversion(turn, table.declared, entry);
+    try {
+      action.accept(row.key(), row.value());
+      actor.conversion.end();
+    } finally {
+      actor.conversion = null;
+    }
   }
 
   /**

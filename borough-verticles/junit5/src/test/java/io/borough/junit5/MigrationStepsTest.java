@@ -3,10 +3,12 @@ package io.borough.junit5;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.borough.Borough;
 import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.Migration;
+import io.borough.Partition;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ScanOptions;
@@ -35,9 +37,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -80,10 +84,11 @@ class MigrationStepsTest {
     }
 
     Future<Boolean> toCents(Migration step) {
-      return step.forEachRow(orders, (id, euros) -> {
-        orders.put(id, 100 * euros);
-        sum += euros;
-      });
+      return step.forEachRow(orders, (id, euros) -> orders.put(id, 100 * euros));
+    }
+
+    Future<Boolean> sumUp(Migration step) {
+      return step.forEachRow(orders, (id, euros) -> sum += euros);
     }
 
     Future<Boolean> acceptDrafts(Migration step) {
@@ -100,6 +105,19 @@ class MigrationStepsTest {
       total.update(was -> was + 1);
       turn.startTask(result.key(), "endless", null);
       return Future.succeededFuture();
+    }
+  }
+
+  /** Declares no state. */
+  private static final class Stall extends PartitionActor {
+    @Override
+    protected Future<Boolean> migrateState(Migration step) {
+      return MIGRATIONS.get(step.turn().partition()).apply(step, null);
+    }
+
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      return Future.succeededFuture(Payload.of(""));
     }
   }
 
@@ -128,6 +146,7 @@ class MigrationStepsTest {
     });
     return Future.all(
         node.deployActor("shop/*", Shop::new, new ActorOptions().setVersion(1).setMaxTasks(1_500).setMaxOutbox(1_500)),
+        node.deployActor("stall/*", Stall::new, new ActorOptions().setVersion(1)),
         node.deployActor("small/*", Shop::new, new ActorOptions().setVersion(1).setMaxTasks(2)),
         node.deployActor("hasty/*", Shop::new, new ActorOptions().setVersion(1).setTurnTimeoutMs(1_000)));
   }
@@ -208,7 +227,7 @@ class MigrationStepsTest {
 
   @Test
   void whatAStepKeepsInMemoryMustNotChangeTheResult() {
-    assertFails(1_001, ":total", (step, shop) -> shop.toCents(step).onSuccess(done -> shop.total.set(shop.sum)));
+    assertFails(1_001, ":total", (step, shop) -> shop.sumUp(step).onSuccess(done -> shop.total.set(shop.sum)));
     assertFails(1_001, ":drafts/", (step, shop) ->
         step.forEachRow(shop.orders, (id, euros) -> shop.drafts.put("number " + shop.sum++, euros)));
     assertFails(1_001, ":orders/01000", (step, shop) -> step.takeValue("rate", Codec.int64(), rate -> shop.sum = rate)
@@ -219,8 +238,8 @@ class MigrationStepsTest {
           .compose(taken -> step.forEachRow(shop.orders, (id, euros) -> shop.orders.put(id, euros * rates.get(0))));
     });
     assertFails(1_001, "the messages to office", (step, shop) ->
-        shop.toCents(step).onSuccess(done -> step.turn().send("office", Payload.of("sum " + shop.sum))));
-    assertFails(1_001, "the timer sum", (step, shop) -> shop.toCents(step)
+        shop.sumUp(step).onSuccess(done -> step.turn().send("office", Payload.of("sum " + shop.sum))));
+    assertFails(1_001, "the timer sum", (step, shop) -> shop.sumUp(step)
         .onSuccess(done -> step.turn().setTimer("sum", Duration.ofDays(1), Payload.of("sum " + shop.sum))));
   }
 
@@ -243,7 +262,7 @@ class MigrationStepsTest {
   @Test
   void aSumThatACallCarriesAwayIsRefused() {
     String log = "log of " + name;
-    assertFails(1_500, "in a field or a local variable", (step, shop) -> shop.toCents(step).compose(done ->
+    assertFails(1_500, "in a field or a local variable", (step, shop) -> shop.sumUp(step).compose(done ->
         !done ? Future.succeededFuture(false)
             : step.turn().otherPartition(log).put(Buffer.buffer("" + shop.sum), Buffer.buffer()).map(true)));
 
@@ -268,7 +287,7 @@ class MigrationStepsTest {
 
   @Test
   void aSumBeforeStepsOfTheMigrationsOwnIsRefused() {
-    assertFails(1_500, "in a field or a local variable", (step, shop) -> shop.toCents(step).map(done -> {
+    assertFails(1_500, "in a field or a local variable", (step, shop) -> shop.sumUp(step).map(done -> {
       boolean summed = shop.total.get() > 0;
       shop.total.set(done && !summed ? shop.sum : shop.total.get());
       return summed;
@@ -294,13 +313,138 @@ class MigrationStepsTest {
     assertThat(ARCHIVED).containsExactly("2001");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"shop/direct", "stall/direct"})
+  void aWriteThroughAPartitionAtTheEndLeavesOnlyAtTheEnd(String partition) {
+    name = partition;
+    Partition stats = borough.partition("stats of " + name);
+    Buffer count = Buffer.buffer("count");
+    fill(1_500, (step, shop) -> step.forEachRow(step.table("orders", Codec.string(), Codec.int64()), (id, euros) -> { })
+        .compose(done -> !done ? Future.succeededFuture(false) : Future.join(
+            stats.transact(work -> work.get(count).onSuccess(was ->
+                work.put(count, Buffer.buffer(was == null ? "I" : was + "I")))),
+            borough.partition(stats.name()).put(Buffer.buffer("end " + UUID.randomUUID()), Buffer.buffer()))
+            .map(true)));
+    call();
+
+    assertThat(stats.list(new ScanOptions()).await()).map(entry -> entry.value().toString()).containsExactly("I", "");
+  }
+
+  @Test
+  void aRepeatedWriteWithSomethingRandomIsRefused() {
+    Code credit = (step, shop) -> {
+      shop.total.update(was -> (was / 1_000_000 + 500) * 1_000_000 + System.nanoTime() / 1_000 % 1_000_000);
+      return Future.succeededFuture(true);
+    };
+    assertFails(2_500, "each step would repeat writes",
+        (step, shop) -> credit.apply(step, shop).compose(credited -> shop.toCents(step)));
+    assertFails(2_500, "each step would repeat writes", (step, shop) -> {
+      Future<Boolean> walk = shop.toCents(step);
+      return credit.apply(step, shop).compose(credited -> walk);
+    });
+  }
+
+  @Test
+  void aSumThatACommitHandlerCarriesAwayIsRefused() {
+    AtomicLong reported = new AtomicLong();
+    assertFails(1_500, "in a field or a local variable", (step, shop) ->
+        shop.sumUp(step).onSuccess(done -> step.turn().onCommit(revision -> reported.set(shop.sum))));
+  }
+
+  @Test
+  void memoryThatOnlyAThirdStepWouldMissIsRefused() {
+    assertFails(2_500, "in a field or a local variable", (step, shop) -> {
+      Set<Integer> seen = new HashSet<>();
+      return step.forEachRow(shop.orders, (id, euros) -> {
+        if (seen.add(Integer.parseInt(id) % 2_000)) {
+          shop.total.update(was -> was + 1);
+        }
+      });
+    });
+    assertFails(3_000, "in a field or a local variable",
+        (step, shop) -> shop.sumUp(step).onSuccess(done -> shop.total.set(done && shop.sum > 2_000 ? 1L : 0L)));
+  }
+
+  /** Converts the orders, and sums those from an id on in a field. */
+  private static Code summingFrom(String first) {
+    return (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
+      shop.orders.put(id, 100 * euros);
+      shop.sum += id.compareTo(first) >= 0 ? euros : 0;
+    }).onSuccess(done -> {
+      if (done) {
+        shop.total.set(shop.sum);
+      }
+    });
+  }
+
+  @Test
+  void aSumThatBeginsInTheSecondStepChangesNothingUnlessThatStepIsTheLast() {
+    assertFails(2_500, "in a field or a local variable", summingFrom("01000"));
+
+    fill(2_000, summingFrom("01000"));
+    assertThat(call()).isEqualTo("1000");
+  }
+
+  @Test
+  void correctedCodeFinishesAMigrationThatHasFailedInALaterStep() {
+    fill(3_500, summingFrom("02000"));
+    assertThatThrownBy(this::call).hasMessageContaining("Its earlier steps are written");
+
+    MIGRATIONS.put(name, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
+      shop.orders.put(id, 100 * euros);
+      shop.total.update(was -> was + (id.compareTo("02000") >= 0 ? euros : 0));
+    }));
+    put(":rate", 4); // a write ends the pause after a failure
+
+    assertThat(call()).isEqualTo("1500");
+    assertThat(rows("orders")).hasSize(3_500).containsOnly(100L);
+  }
+
+  @Test
+  void aSharedCounterAndAMapperOfTheStepAreAccepted() {
+    AtomicLong metric = new AtomicLong();
+    fill(2_001, (step, shop) -> {
+      ObjectMapper mapper = new ObjectMapper();
+      return step.forEachRow(shop.orders, (id, euros) -> {
+        shop.orders.put(id, mapper.convertValue(euros + "00", Long.class));
+        metric.incrementAndGet();
+      });
+    });
+    call();
+
+    assertThat(rows("orders")).hasSize(2_001).containsOnly(100L);
+  }
+
+  @Test
+  void aValueMayBeTakenBeforeACallAndAWalk() {
+    fill(1_001, (step, shop) -> step.takeValue("rate", Codec.int64(), rate -> {
+      shop.total.set(rate);
+      tell(step, "taken");
+    }).compose(taken -> step.turn().otherPartition("log of " + name).put(Buffer.buffer("busy"), Buffer.buffer()))
+        .compose(noted -> shop.toCents(step)));
+
+    assertThat(call()).isEqualTo("3");
+    assertThat(rows("orders")).hasSize(1_001).containsOnly(100L);
+    assertSends(1);
+  }
+
+  @Test
+  void aWriteOfEveryStepBeforeACallAndAWalkIsRefused() {
+    assertFails(1_001, "each step would repeat writes", (step, shop) -> step.takeValue("rate", Codec.int64(), _ -> { })
+        .onSuccess(taken -> shop.total.update(was -> was + 1))
+        .compose(taken -> step.turn().otherPartition("log of " + name).put(Buffer.buffer("busy"), Buffer.buffer()))
+        .compose(noted -> shop.toCents(step)));
+  }
+
   @Test
   void codeThatIsRightInStepsIsAccepted() {
     fill(2_001, (step, shop) -> {
       step.setValue("currency", Codec.string(), "EUR");
       step.turn().setTimer("audit", Duration.ofDays(1), null);
-      return shop.toCents(step).onSuccess(done -> {
-        shop.total.update(was -> was + shop.sum);
+      return step.forEachRow(shop.orders, (id, euros) -> {
+        shop.orders.put(id, 100 * euros);
+        shop.total.update(was -> was + euros);
+      }).onSuccess(done -> {
         shop.orders.put("zero", 0L);
         if (done) {
           shop.drafts.clear();
@@ -556,8 +700,9 @@ class MigrationStepsTest {
   @Test
   void aStepThatExceedsItsTimeTakesFewerRows() {
     name = "hasty/slow";
-    fill(40, (step, shop) -> shop.toCents(step)
-        .compose(done -> shop.sum > 30 ? NEVER.future().map(done) : Future.succeededFuture(done)));
+    fill(40, (step, shop) -> shop.toCents(step).compose(done ->
+        ((StepRows) ((ReadableData) step.turn()).origin()).mostRows() > 30 ? NEVER.future().map(done)
+            : Future.succeededFuture(done)));
 
     await(() -> borough.request(name, Payload.of("")).map(true).otherwise(false).await());
 

@@ -218,8 +218,10 @@ final class MigrationTurn implements StepRehearsal.Actors {
       }
       return cause;
     }
+    String written = begun.isEmpty() ? "" : ". Its earlier steps are written, and corrected code goes on behind the"
+        + " values and rows that they have passed";
     BoroughException failure =
-        ErrorCode.ACTIVATION_FAILED.failure(describe() + " has failed: " + cause.getMessage(), cause);
+        ErrorCode.ACTIVATION_FAILED.failure(describe() + " has failed: " + cause.getMessage() + written, cause);
     shared.failedActivations().add(partition, pipeline.leader(), pipeline.directWrite(), failure.getMessage());
     troubles.failed(pipeline.leader().shard(), partition, failure);
     return failure;

@@ -170,8 +170,14 @@ public final class Contexts {
   /** Returns any of a context's {@link #locals} that has a type; null when there is none, or no context. */
   public static <T> T localOfType(Context context, Class<T> type) {
     Map<Object, Object> locals = context == null ? null : ContextInternal.LOCAL_MAP.get(context);
-    return locals == null ? null
-        : locals.values().stream().filter(type::isInstance).map(type::cast).findAny().orElse(null);
+    if (locals != null) {
+      for (Object local : locals.values()) {
+        if (type.isInstance(local)) {
+          return type.cast(local);
+        }
+      }
+    }
+    return null;
   }
 
   /** Returns the duplicate context that the server has made for a request. */

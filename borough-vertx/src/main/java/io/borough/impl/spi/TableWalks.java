@@ -12,9 +12,8 @@ public interface TableWalks {
    *
    * @param entries with expiries in the turn's time
    * @param more whether further rows follow; then there is at least one entry
-   * @param onPassed to be run when the action has had all entries
    */
-  record Rows(List<Entry> entries, boolean more, Runnable onPassed) {}
+  record Rows(List<Entry> entries, boolean more) {}
 
   /**
    * Reads the next rows of a table, as the turn's writes so far have left them.
@@ -24,6 +23,9 @@ public interface TableWalks {
    * @param holders the action and its actor, in whose memory the action may keep something of the rows
    */
   Future<Rows> nextRows(Buffer table, Buffer after, List<?> holders);
+
+  /** Runs the action of a value, or that of a walk for all its rows. No later step repeats what it writes. */
+  void runAction(Runnable action);
 
   /** Notes that a walk gets no rows in this step, because an earlier walk has left some. */
   Future<Void> postponeRows(Buffer table, Buffer after);

@@ -107,6 +107,11 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
   }
 
   @Override
+  public void runAction(Runnable action) {
+    walks.runAction(action);
+  }
+
+  @Override
   public boolean clearsCall() {
     return walks == null || walks.clearsCall();
   }

@@ -29,12 +29,16 @@ import java.util.function.Predicate;
  * can those of a migration with steps of its own, nor what is random. There a step fails if it has anything by which
  * its end could matter: memory that it has changed, or writes and messages outside of its actions.
  *
+ * <p>Memory that ends with a step may matter only to a third step, or to a commit handler. So a step that has changed
+ * such memory always fails, and so does the step before it, which then has written nothing.
+ *
  * <p>Thread: the runner's context.
  */
 public final class StepRehearsal {
   private static final int REPETITIONS = 5; // the toss of one coin passes for a fault in one of 2,000 steps
+  private static final String MEMORY = "it keeps something of its rows in a field or a local variable";
   private static final String REMEDY = ". Each step runs all of migrateState on a new actor: keep sums and counters in"
-      + " values, and write outside of an action only when forEachRow has completed with true";
+      + " values that the action updates, and write outside of an action only when forEachRow has completed with true";
 
   private final Actors actors;
   private final Map<String, String> begun;
@@ -151,8 +155,11 @@ public final class StepRehearsal {
           Probes.reached("a step of a migration leaves a repeated message to the last step");
           return needless;
         })).map(omitted -> {
-          requireNoDoubt(random.isEmpty() ? null : memoryOf(last),
+          requireNoDoubt(random.isEmpty() ? null : doubtOfState(last), // the number of messages has been compared
               "gives another result each time in " + String.join(" and ", random.values()));
+          if (step.rows.losesMemory(both.rows) || last.rows.losesMemory(both.rows)) {
+            throw ErrorCode.TURN_FAILED.failure(MEMORY + ", which the next step would lack" + REMEDY);
+          }
           return omitted;
         });
   }
@@ -164,15 +171,14 @@ public final class StepRehearsal {
       List<Mutation> own = StepEffects.without(outgoing, last.rows.outgoingBesideActions(last.data));
       outgoing = StepEffects.without(outgoing, own);
     }
-    String memory = memoryOf(last);
-    return memory != null ? memory
-        : !outgoing.isEmpty() ? "each step would repeat " + StepEffects.subjectOf(outgoing.getFirst())
-        : step.rows.repeatsWrites(step.data, last.rows) ? "each step would repeat writes outside of its actions" : null;
+    String doubt = doubtOfState(last);
+    return doubt != null || outgoing.isEmpty() ? doubt
+        : "each step would repeat " + StepEffects.subjectOf(outgoing.getFirst());
   }
 
-  private String memoryOf(Run last) {
-    return step.rows.hasChangedMemory() || last.rows.hasChangedMemory()
-        ? "it keeps something of its rows in a field or a local variable" : null;
+  private String doubtOfState(Run last) {
+    return step.rows.hasChangedMemory() || last.rows.hasChangedMemory() ? MEMORY
+        : step.rows.repeatsWrites(step.data, last.rows) ? "each step would repeat writes outside of its actions" : null;
   }
 
   private static void requireNoDoubt(String doubt, String obstacle) {

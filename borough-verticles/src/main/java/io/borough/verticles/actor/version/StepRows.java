@@ -35,12 +35,13 @@ public final class StepRows implements TurnOrigin {
   private final Map<Buffer, List<KeyRange>> given; // by table, in the place of the rows behind the cursor
   private final Map<Buffer, Walk> walks = new LinkedHashMap<>(); // by table
   private final List<Unfinished> unfinished = new ArrayList<>();
-  private final List<Mutation> outgoingOfActions = new ArrayList<>(); // the messages and tasks for single rows
-  private final List<ActionMemory> memories = new ArrayList<>();
+  private final List<Mutation> outgoingOfActions = new ArrayList<>(); // the messages and tasks for values and rows
+  private final Map<Buffer, ActionMemory> memories = new LinkedHashMap<>(); // by table
   private int limit;
   private boolean hasCalledOthers;
-  private boolean writesBeforeResuming; // before a walk that a former step has begun
-  private int writesAfterActions; // how many puts, deletions, clears and timers there were after the last action
+  private boolean writesBeforeResuming; // outside of actions, before a walk that a former step has begun
+  private int writesOfActions; // how many puts, deletions, clears and timers the actions have made
+  private int writesAfterActions; // how many of them the run had after the last action
 
   private enum Run {
     STEP,
@@ -116,8 +117,13 @@ public final class StepRows implements TurnOrigin {
     turn.walkBy(new TableWalks() {
       @Override
       public Future<Rows> nextRows(Buffer table, Buffer after, List<?> holders) {
-        memories.add(new ActionMemory(holders));
+        memories.put(table, new ActionMemory(holders));
         return walk(turn, table, after);
+      }
+
+      @Override
+      public void runAction(Runnable action) {
+        runCounted(turn, action);
       }
 
       @Override
@@ -159,7 +165,9 @@ public final class StepRows implements TurnOrigin {
   private Future<Rows> walk(TurnData turn, Buffer table, Buffer after) {
     List<KeyRange> ranges = given.getOrDefault(table, List.of(KeyRange.prefix(table).gt(after)));
     return read(turn, table, ranges, replays(table) ? 2 * StepSizes.MAX_ROWS : limit).map(rows -> {
-      writesBeforeResuming |= after != null && walks.size() == 1 && walks.get(table).seenWrites > 0;
+      if (after != null && walks.size() == 1) {
+        turn.collectWrites(writes -> writesBeforeResuming = writes.size() > writesOfActions);
+      }
       if (rows.more()) {
         unfinished.add(new Unfinished(table, walks.get(table).seenWrites));
       }
@@ -173,11 +181,15 @@ public final class StepRows implements TurnOrigin {
         : turn.command(1).mutations().stream().filter(write -> !StepEffects.subjectOf(write).isEmpty()).toList();
   }
 
-  private void countAfterActions(TurnData turn, List<Mutation> beforeActions) {
-    outgoingOfActions.addAll(StepEffects.without(outgoingOf(turn), beforeActions));
-    if (run == Run.STEP && hasMore()) {
-      turn.collectWrites(writes -> writesAfterActions = writes.size());
-    }
+  private void runCounted(TurnData turn, Runnable action) {
+    List<Mutation> before = outgoingOf(turn);
+    turn.collectWrites(writes -> writesOfActions -= writes.size());
+    action.run();
+    outgoingOfActions.addAll(StepEffects.without(outgoingOf(turn), before));
+    turn.collectWrites(writes -> {
+      writesOfActions += writes.size();
+      writesAfterActions = writes.size();
+    });
   }
 
   List<Mutation> outgoingBesideActions(TurnData turn) {
@@ -186,12 +198,19 @@ public final class StepRows implements TurnOrigin {
 
   /** Returns whether a step that has left rows writes after its walk, or the next one may write before it again. */
   boolean repeatsWrites(TurnData turn, StepRows next) {
-    return turn.mutations().size() > writesAfterActions
-        || (next.walks.isEmpty() ? walks.values().iterator().next().seenWrites > 0 : next.writesBeforeResuming);
+    int writes = turn.mutations().size();
+    return writes > writesAfterActions || (next.walks.isEmpty() ? writes > writesOfActions : next.writesBeforeResuming);
   }
 
   boolean hasChangedMemory() {
-    return memories.stream().anyMatch(ActionMemory::hasChanged);
+    return memories.values().stream().anyMatch(memory -> memory.hasChangedApartFrom(List.of()));
+  }
+
+  /** Returns whether the end of this run would lose memory that it has changed, since another run has its own. */
+  boolean losesMemory(StepRows other) {
+    return memories.keySet().stream()
+        .filter(table -> run == Run.STEP || walks.containsKey(table) && walks.get(table).ahead != null)
+        .anyMatch(table -> memories.get(table).hasChangedApartFrom(other.memories.values()));
   }
 
   /** Returns whether the run gets all rows that two other runs have got from a table. */
@@ -212,9 +231,7 @@ public final class StepRows implements TurnOrigin {
       Buffer end = more ? found.get(count - 1).key() : null;
       walks.put(table,
           new Walk(ranges.get(0).lte(end), count, more ? KeyRange.prefix(table).gt(end) : null, seen.size()));
-      List<Mutation> beforeActions = outgoingOf(turn);
-      return Future.succeededFuture(new Rows(withExpiries(turn, found.subList(0, count), seen), more && !seemsToEnd(),
-          () -> countAfterActions(turn, beforeActions)));
+      return Future.succeededFuture(new Rows(withExpiries(turn, found.subList(0, count), seen), more && !seemsToEnd()));
     }, cause -> most > 1 && Failures.of(cause).code() == ErrorCode.BATCH_TOO_LARGE && ranges.size() == 1
         ? read(turn, table, ranges, Math.max(1, most / 10)) : Future.failedFuture(cause));
   }

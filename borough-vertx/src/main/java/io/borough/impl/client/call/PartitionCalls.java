@@ -8,6 +8,7 @@ import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Environment;
 import io.borough.impl.async.NodeClock;
@@ -35,6 +36,7 @@ import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.spi.TableWalks;
 import io.borough.impl.stream.InboundStream;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FormerKeys;
@@ -320,6 +322,10 @@ public final class PartitionCalls {
 
   /** Sends one atomic write with further mutations, which may be null, behind the command's own. */
   public Future<Long> write(Command command, EncodedMutations further) {
+    TableWalks step = Contexts.localOfType(Vertx.currentContext(), TableWalks.class);
+    if (step != null && !step.clearsCall()) {
+      return failed(ErrorCode.UNSUPPORTED.failure("the rehearsal of a migration changes no partition"));
+    }
     byte[] bytes = (fence == null ? command : command.withTerm(fence.term())).toBytes(further);
     if (pace == null) {
       return send(command, bytes);

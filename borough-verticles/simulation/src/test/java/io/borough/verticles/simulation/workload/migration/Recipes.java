@@ -10,6 +10,8 @@ import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.codec.Codec;
+import io.borough.verticles.actor.data.ReadableData;
+import io.borough.verticles.actor.version.StepRows;
 import io.borough.verticles.simulation.workload.feed.FeedWrites;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -110,7 +112,7 @@ final class Recipes {
 
     abstract long toss();
 
-    Future<Boolean> toCents(Migration step) {
+    Future<Boolean> summing(Migration step) {
       return step.forEachRow(orders, (id, euros) -> {
         orders.put(id, 100 * euros);
         sum += euros;
@@ -118,8 +120,7 @@ final class Recipes {
       });
     }
 
-    /** Keeps nothing in memory, which a migration must not where its rehearsals cannot be compared. */
-    Future<Boolean> toCentsAlone(Migration step) {
+    Future<Boolean> toCents(Migration step) {
       return step.forEachRow(orders, (id, euros) -> orders.put(id, 100 * euros));
     }
 
@@ -147,8 +148,11 @@ final class Recipes {
   static List<Recipe> right() {
     Map<String, String> cents = with(PLAIN, rows("orders", n -> "" + 100 * n));
     return List.of(
-        right("walks", with(cents, ":orders/9", "700", ":total", "45", ":rate", null), (step, shop) -> shop
-            .toCents(step).map(also(first -> shop.total.update(was -> was + shop.sum)))
+        right("walks", with(cents, ":orders/9", "700", ":total", "45", ":rate", null), (step, shop) -> step
+            .forEachRow(shop.orders, (id, euros) -> {
+              shop.orders.put(id, 100 * euros);
+              shop.total.update(was -> was + euros);
+            })
             .compose(first -> step.forEachRow(shop.drafts, (id, euros) -> shop.orders.put(id, 100 * euros)))
             .compose(second -> step.takeValue("rate", Long.class, rate -> shop.total.update(was -> was * rate)))),
         right("ahead", with(cents, ":orders/8", "0", ":drafts/9", null), (step, shop) -> shop.toCents(step)
@@ -173,22 +177,22 @@ final class Recipes {
         }))),
         right("each-row", with(PLAIN, ":events", "" + 2 * ROWS), (step, shop) -> step.forEachRow(shop.orders,
             (id, euros) -> step.turn().startTask(id, TASK, null).send(step.turn().partition(), Payload.of(id)))),
-        right("random", cents, (step, shop) -> {
+        right("random", cents, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
+          shop.orders.put(id, 100 * euros);
           step.setValue(RANDOM, Codec.of(Long.class), shop.toss());
-          return shop.toCentsAlone(step);
-        }),
+        })),
         right("expiries", with(with(PLAIN, rows("drafts", n -> 100 * n + "~")), ":drafts/9", "700"), (step, shop) ->
             step.forEachRow(shop.orders, (id, euros) -> shop.drafts.put(id, euros, FeedWrites.LONG_LIFE))
                 .compose(first -> step.forEachRow(shop.drafts, (id, euros) -> shop.drafts.put(id, 100 * euros)))),
         right("too-large", cents, (step, shop) -> shop.toCents(step).map(also(done -> IntStream
-            .range(0, shop.passed > 2 ? 1_025 : 0).forEach(task -> step.turn().startTask("" + task, TASK, null))))),
+            .range(0, rowsOf(step) > 2 ? 1_025 : 0).forEach(task -> step.turn().startTask("" + task, TASK, null))))),
         right("too-slow", cents, (step, shop) -> shop.toCents(step)
-            .compose(done -> shop.passed > 2 ? Future.future(never -> { }) : Future.succeededFuture(done))),
+            .compose(done -> rowsOf(step) > 2 ? Future.future(never -> { }) : Future.succeededFuture(done))),
         right("call", with(PLAIN, ":total", "" + ROWS), (step, shop) ->
             step.forEachRow(shop.orders, (id, euros) -> shop.total.update(was -> was + 1))
                 .compose(done -> !done ? Future.succeededFuture(false) : step.turn().otherPartition(LOG)
                     .put(Codec.string().encode("" + shop.total.get()), Codec.string().encode("")).map(true))),
-        right("own-steps", with(cents, ":total", "2"), (step, shop) -> shop.toCentsAlone(step)
+        right("own-steps", with(cents, ":total", "2"), (step, shop) -> shop.toCents(step)
             .map(done -> done && shop.total.update(was -> was + 1) == 2)),
         new Recipe("typed", TYPED, with(rows("prices", n -> "{\"priceCents\":" + n + "}"),
             ":price", "{\"priceCents\":9}", ":notes", "8", ":tags/1", "1", ":tagsById/1", "1"), null,
@@ -198,15 +202,15 @@ final class Recipes {
   /** Returns the migrations that fail in steps of few rows. Those of plain state fail at their first step. */
   static List<Recipe> wrong() {
     return List.of(
-        wrong("adds", ":total", (step, shop) -> shop.toCents(step).map(also(done -> shop.total.update(n -> n + 1)))),
-        wrong("sums", ":total", (step, shop) -> shop.toCents(step).map(also(done -> {
+        wrong("adds", ":total", (step, shop) -> shop.summing(step).map(also(done -> shop.total.update(n -> n + 1)))),
+        wrong("sums", ":total", (step, shop) -> shop.summing(step).map(also(done -> {
           shop.drafts.put("" + shop.toss(), 0L); // a random key hides no fault
           shop.total.set(shop.sum);
         }))),
-        wrong("sums-raw", "the key %01", (step, shop) -> shop.toCents(step)
+        wrong("sums-raw", "the key %01", (step, shop) -> shop.summing(step)
             .map(also(done -> step.turn().put(Buffer.buffer(new byte[] {1}), Buffer.buffer("" + shop.sum))))),
         wrong("deletes-at-first", ":drafts/9", (step, shop) ->
-            shop.toCents(step).map(also(done -> shop.drafts.delete(done ? "absent" : "9")))),
+            shop.summing(step).map(also(done -> shop.drafts.delete(done ? "absent" : "9")))),
         wrong("clears", ":drafts/", (step, shop) -> {
           shop.drafts.clear();
           return step.forEachRow(shop.orders, shop.drafts::put);
@@ -217,12 +221,12 @@ final class Recipes {
             step.takeValue("rate", Long.class, rate -> shop.sum = rate)
                 .compose(taken -> step.forEachRow(shop.orders, (id, euros) -> shop.orders.put(id, euros / shop.sum)))),
         wrong("sends", "the messages to", (step, shop) ->
-            shop.toCents(step).map(also(done -> step.turn().send(LOG, Payload.of("" + shop.sum))))),
+            shop.summing(step).map(also(done -> step.turn().send(LOG, Payload.of("" + shop.sum))))),
         wrong("sends-at-random", "the number of messages", (step, shop) ->
-            shop.toCents(step).map(also(done -> step.turn().send(LOG, Payload.of("" + shop.toss()))))),
-        wrong("sets", "the timer", (step, shop) -> shop.toCents(step)
+            shop.summing(step).map(also(done -> step.turn().send(LOG, Payload.of("" + shop.toss()))))),
+        wrong("sets", "the timer", (step, shop) -> shop.summing(step)
             .map(also(done -> step.turn().setTimer("sum", Duration.ZERO, Payload.of("" + shop.sum))))),
-        wrong("clears-at-first", "what is cleared", (step, shop) -> shop.toCents(step).map(also(done -> {
+        wrong("clears-at-first", "what is cleared", (step, shop) -> shop.summing(step).map(also(done -> {
           if (!done) {
             shop.tagged.clear();
           }
@@ -232,15 +236,15 @@ final class Recipes {
           shop.total.update(was -> was + euros);
         })),
         wrong("puts-ahead", "ahead of a forEachRow", (step, shop) -> // steps of its own cannot be compared with one
-            shop.toCents(step).map(also(done -> shop.orders.put("8", 0L))).map(false)),
+            shop.summing(step).map(also(done -> shop.orders.put("8", 0L))).map(false)),
         wrong("clears-ahead", "clears from", (step, shop) ->
             step.forEachRow(shop.orders, shop.drafts::put).map(also(done -> shop.orders.clear()))),
-        wrong("side-by-side", "ahead of a forEachRow", (step, shop) -> Future.all(shop.toCents(step),
+        wrong("side-by-side", "ahead of a forEachRow", (step, shop) -> Future.all(shop.summing(step),
             step.forEachRow(shop.drafts, shop.orders::put)).map(walks -> !walks.list().contains(false))),
-        wrong("throws", "by zero", (step, shop) -> shop.toCents(step).map(done -> 1 / (shop.passed / 9) > 0)),
+        wrong("throws", "by zero", (step, shop) -> shop.summing(step).map(done -> 1 / (shop.passed / 9) > 0)),
         wrong("stands-still", "changed nothing", (step, shop) -> Future.succeededFuture(false)),
         wrong("hangs", "within its time", (step, shop) -> Future.future(never -> { })),
-        wrong("ends-early", "before it had converted", (step, shop) -> shop.toCents(step).map(true)),
+        wrong("ends-early", "before it had converted", (step, shop) -> shop.summing(step).map(true)),
         new Recipe("misreads", TYPED, null, "misread", (step, shop) ->
             step.takeValue("price", Price.class, shop.price::set)),
         new Recipe("miscopies", TYPED, null, "misread", (step, shop) ->
@@ -255,6 +259,10 @@ final class Recipes {
       code.accept(done);
       return done;
     };
+  }
+
+  private static int rowsOf(Migration step) {
+    return ((StepRows) ((ReadableData) step.turn()).origin()).mostRows();
   }
 
   private static Recipe right(String name, Map<String, String> outcome, Code code) {
