@@ -34,6 +34,7 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.Seeds;
 import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.kit.LocalCluster;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -51,6 +52,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -433,6 +435,50 @@ class ExportTest {
     await(added);
     Awaitility.await().atMost(Duration.ofSeconds(30))
         .untilAsserted(() -> assertThat(await(notes.all())).startsWith("tea").contains(", milk", ", mail"));
+  }
+
+  /** The import and its remedies begin on the context whose calls wait, as they do in a gateway. */
+  @ParameterizedTest
+  @ValueSource(strings = {"import", "drop", "cancel"})
+  void callsThatWaitForAnImportKeepTheirOrder(String ending) {
+    String name = "notes/order-" + ending;
+    Partition partition = client.partition(name);
+    Partition impatient = ((AbstractNode) client).cluster().partition(name, 500);
+    Notes notes = client.service(Notes.class, name);
+    Buffer counter = Buffer.buffer("counter");
+    Context loop = vertx.getOrCreateContext();
+    Feed feed = new Feed(HEADER + entries(200));
+    Future<ExportInfo> imported = on(loop, () -> partition.importFrom(feed));
+    Awaitility.await().until(() -> !timerIds(name).isEmpty());
+
+    Future<List<Long>> puts = on(loop, () -> Future.all(IntStream.range(0, 20)
+        .mapToObj(i -> partition.put(counter, Buffer.buffer("" + i))).toList()).map(all -> all.<Long>list()));
+    Future<?> added = on(loop, () -> Future.all(IntStream.range(0, 10).mapToObj(i -> notes.add("" + i)).toList()));
+    assertThat(failure(on(loop, () -> impatient.get(KEY)))).hasMessageContaining("has not ended");
+    assertThat(failure(on(loop, () -> impatient.put(KEY, KEY)))).hasMessageContaining("has not ended");
+    if (ending.equals("import")) {
+      feed.end(end(200));
+    }
+    Future<?> ended = switch (ending) {
+      case "drop" -> on(loop, partition::drop);
+      case "cancel" -> on(loop, () -> partition.cancelTimer(ImportFlag.ID));
+      default -> imported;
+    };
+    await(ended);
+    await(on(loop, () -> partition.put(counter, Buffer.buffer("last"))));
+
+    assertThat(await(puts)).isSorted();
+    assertThat(await(partition.get(counter))).hasToString("last");
+    await(added);
+    assertThat(await(notes.all())).isEqualTo("0123456789");
+    if (!imported.isComplete()) {
+      feed.end(end(200));
+      failure(imported);
+    }
+  }
+
+  private static <T> Future<T> on(Context context, Supplier<Future<T>> call) {
+    return Future.future(result -> context.runOnContext(_ -> call.get().onComplete(result)));
   }
 
   @Test

@@ -40,8 +40,28 @@ public final class ImportFlag {
 
   /** Returns the failure of a call that would meet a part of an import. */
   public static BoroughException unfinished(String partition) {
-    return ErrorCode.UNAVAILABLE.failure("the import into partition " + partition + " has not ended. If it has failed,"
+    return ErrorCode.UNAVAILABLE.failure(unfinishedText(partition) + " If it has failed,"
         + " repeat the rewind that it belongs to, or drop the partition and import again");
+  }
+
+  /** Returns whether a failure is {@link #unfinished}. It has no code of its own, so that older clients retry too. */
+  public static boolean isUnfinished(BoroughException failure, String partition) {
+    return failure.code() == ErrorCode.UNAVAILABLE && failure.getMessage().contains(unfinishedText(partition));
+  }
+
+  private static String unfinishedText(String partition) {
+    return "the import into partition " + partition + " has not ended.";
+  }
+
+  /**
+   * Returns whether a flagged partition takes a direct write: an import's own, one that discards the part, one that
+   * removes the flag, or the registration of a session.
+   */
+  public static boolean admits(EncodedCommand command) {
+    return command.beginsWithDrop() || command.erases() || command.purges()
+        || command.mutations() == 0 && command.conditions().isEmpty()
+        || command.conditions().stream().anyMatch(each -> isCondition(each) || each.equals(EXACT))
+        || command.onlyTimerRemovals().stream().anyMatch(removal -> removal.id().toString().equals(ID));
   }
 
   /** Returns whether a timer is the flag. */

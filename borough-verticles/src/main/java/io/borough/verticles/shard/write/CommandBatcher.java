@@ -163,7 +163,7 @@ public final class CommandBatcher {
         DirectWriteCheck.check(checked, maxEntryBytes);
       }
       String partition = checked.partition();
-      if (direct && imports.isClosed(partition) && !write.message().isOfLeader() && !ImportGate.passes(checked)) {
+      if (direct && imports.isClosed(partition) && !write.message().isOfLeader() && !ImportFlag.admits(checked)) {
         throw ImportFlag.unfinished(partition);
       }
       if (mayYield && uploads.holds(write, maxQueuedBytes / 2 - queuedBytes - gates.heldBytes())) {

@@ -49,15 +49,4 @@ final class ImportGate {
     long oldest = oldestWrite.getAsLong();
     beginning.values().removeIf(number -> number < oldest);
   }
-
-  /**
-   * Returns whether a direct write passes a closed gate: an import's own, one that discards the part, one that removes
-   * the flag, or the registration of a session.
-   */
-  static boolean passes(EncodedCommand command) {
-    return command.beginsWithDrop() || command.erases() || command.purges()
-        || command.mutations() == 0 && command.conditions().isEmpty()
-        || command.conditions().stream().anyMatch(each -> ImportFlag.isCondition(each) || each.equals(ImportFlag.EXACT))
-        || command.onlyTimerRemovals().stream().anyMatch(removal -> removal.id().toString().equals(ImportFlag.ID));
-  }
 }

@@ -2,8 +2,11 @@ package io.borough.impl.client.routing;
 
 import io.borough.impl.async.Contexts;
 import io.vertx.core.Context;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,12 +16,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * session is not known. Each would otherwise try again after a pause of its own. A call that has to wait opens a line.
  * Only the first call of a line makes attempts, and it leaves when it has been sent to the leader.
  *
+ * <p>A call that is refused because of an import returns to its line, and closes it. The first call of a closed line
+ * stays until it is answered, and its success opens the line.
+ *
  * <p>Thread: any. Bound: a call that follows another counts as one of the router's waiting calls.
  */
 final class CallLines {
   private static final AtomicLong PLACES = new AtomicLong(); // only their order counts
 
   private final Map<Key, NavigableMap<Long, Member>> lines = new ConcurrentHashMap<>(); // changed under the lock
+  private final Set<Key> closed = ConcurrentHashMap.newKeySet(); // among the lines; likewise
   private volatile int following;
 
   /** A call in a line. */
@@ -60,6 +67,33 @@ final class CallLines {
 
   boolean has(Context context, long point) {
     return !lines.isEmpty() && lines.containsKey(new Key(context, point));
+  }
+
+  boolean isClosed(Context context, long point) {
+    return !closed.isEmpty() && closed.contains(new Key(context, point));
+  }
+
+  /** Joins a line and closes it. The calls that have followed in the open line decide again whether they wait. */
+  void close(Call call) {
+    markClosed(call).forEach(Call::proceed);
+  }
+
+  private synchronized List<Call> markClosed(Call call) {
+    join(call);
+    Key key = new Key(call.context(), call.point());
+    List<Call> followers = new ArrayList<>();
+    if (closed.add(key)) {
+      for (Member member : lines.get(key).values()) {
+        if (setFollows(member, false)) {
+          followers.add(member.call);
+        }
+      }
+    }
+    return followers;
+  }
+
+  synchronized void open(Call call) {
+    closed.remove(new Key(call.context(), call.point()));
   }
 
   /** Returns how many calls wait for an earlier one. */
@@ -108,6 +142,7 @@ final class CallLines {
     setFollows(member, false);
     if (line.isEmpty()) {
       lines.remove(key);
+      closed.remove(key);
       return null;
     }
     Member first = line.firstEntry().getValue();

@@ -108,6 +108,10 @@ public final class ClientSessions {
       return this;
     }
 
+    byte[] command() {
+      return command;
+    }
+
     long place() {
       return place != 0 ? place : nextPlace();
     }

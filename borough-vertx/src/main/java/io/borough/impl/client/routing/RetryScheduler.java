@@ -15,6 +15,7 @@ final class RetryScheduler {
   private final Context clock;
   private final WaitingCalls waiting;
   private final int maxWaiting;
+  private final ImportWaiters imports;
   private volatile boolean closed;
 
   /**
@@ -27,6 +28,12 @@ final class RetryScheduler {
     this.clock = clock;
     this.waiting = waiting;
     this.maxWaiting = maxWaiting;
+    this.imports = new ImportWaiters(Math.max(1, maxWaiting / 4));
+  }
+
+  /** Returns the calls that wait for an import, which take a quarter of the capacity at most. */
+  ImportWaiters imports() {
+    return imports;
   }
 
   /** Returns whether one more call may wait for the actors of its partition: such calls leave half of the capacity. */

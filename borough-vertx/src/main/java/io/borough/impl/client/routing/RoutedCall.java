@@ -6,6 +6,8 @@ import io.borough.error.UnavailableException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.routing.RoutingTable.OwnTerms;
 import io.borough.impl.command.Command;
+import io.borough.impl.command.EncodedCommand;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.error.Failures;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -58,6 +60,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
   private final long place; // among the calls that keep their order
   private volatile boolean keepsOrder; // until it has been sent to a known leader, or has nearly run out of time
   private volatile boolean inLine;
+  private volatile boolean metImport; // it has waited for an import into its partition
+  private volatile boolean waitsForImport; // which was the cause of its last failure
   private volatile Asked asked; // the last attempt
   private volatile ShardId awaited; // the shard that the call waits for, or has waited for; null before
   private LongSupplier movingNanos; // the deadline of an attempt; null when that is fixed
@@ -97,8 +101,9 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
     this.deadlineNanos = shared.messenger().ticker().nanos() + timeoutMs * 1_000_000;
     this.quietMs = Math.min(LEAST_MS, timeoutMs / 10);
     this.promise = CallerContext.promise(context);
-    this.keepsOrder = write != null || kind == RetryPolicy.TURN;
-    this.place = write != null ? write.place() : keepsOrder ? CallLines.nextPlace() : 0;
+    this.keepsOrder = write != null || kind == RetryPolicy.TURN
+        || fence != null && shared.lines().isClosed(context, point);
+    this.place = write != null ? write.place() : keepsOrder || fence != null ? CallLines.nextPlace() : 0;
   }
 
   /** Names a call for its failure. */
@@ -126,7 +131,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
       return; // an earlier attempt got its reply while this one waited
     }
     long remainingMs = remainingMs();
-    if (remainingMs <= (write != null && last != null && isMoved(last) ? LEAST_MS : 0)) {
+    if (remainingMs <= (write != null && last != null && isMoved(last) ? LEAST_MS : metImport ? quietMs : 0)) {
       end(kind.atDeadline(last));
       return;
     }
@@ -187,6 +192,9 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
             end(unknown); // the handler may refuse because an earlier attempt has written
           } else if (answer.succeeded()) {
             stopWaiting();
+            if (metImport) {
+              importEnded();
+            }
             forget();
             if (!promise.tryComplete(new RoutedReply<>(busId, answer.result()))) { // whichever attempt it answers
               UnclaimedReplies.release(shared.messenger(), busId, answer.result());
@@ -206,7 +214,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
           }
         });
     if (knowsLeader) {
-      leaveLine();
+      leaveOpenLine();
     }
   }
 
@@ -216,20 +224,79 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
     return hint == null ? null : shared.membership().byNodeId(hint.nodeId());
   }
 
-  /** Joins the call's line, and returns whether an earlier call goes first. It keeps a tenth of its time for itself. */
+  /**
+   * Joins the call's line, and returns whether it makes no attempt now: an earlier call goes first, or it has found no
+   * room to wait. It keeps a tenth of its time for itself, unless it waits for an import.
+   */
   private boolean follow(long remainingMs) {
     inLine = true;
-    if (!shared.lines().follow(this)) {
-      return false;
+    boolean follows = shared.lines().follow(this);
+    if (shared.lines().isClosed(context, point)) {
+      boolean passes = passesImport();
+      last = last != null || passes ? last : ImportFlag.unfinished(partition);
+      if (passes || !awaitImport()) {
+        if (follows && !shared.lines().stopFollowing(this)) {
+          return true; // another thread has let it proceed
+        } else if (passes) {
+          leaveLine();
+        } else {
+          end(ImportFlag.unfinished(partition));
+        }
+        return !passes;
+      }
     }
-    shared.retries().runLater(this, Math.max(1, remainingMs - remainingMs / 10), RoutedCall::followNoLonger);
-    return true;
+    if (follows) {
+      shared.retries().runLater(this, Math.max(1, remainingMs - remainingMs / 10), RoutedCall::followNoLonger);
+    }
+    return follows;
   }
 
   private void followNoLonger() {
-    if (shared.lines().stopFollowing(this)) {
+    long remainingMs = remainingMs();
+    if (metImport && inLine && remainingMs > 0) {
+      shared.retries().runLater(this, remainingMs, RoutedCall::followNoLonger);
+    } else if (shared.lines().stopFollowing(this)) {
       leaveLine();
       proceed();
+    }
+  }
+
+  /** Returns whether the call is a write that an import does not hold up, and that may be needed to end it. */
+  private boolean passesImport() {
+    if (fence == null) {
+      return write != null && ImportFlag.admits(EncodedCommand.checked(write.command()));
+    }
+    WriteRequest fenced = (WriteRequest) request.apply(fence.shard(), shared.messenger().busId());
+    return fenced.turn() != 0 || ImportFlag.admits(EncodedCommand.checked(fenced.command()));
+  }
+
+  /** Counts the call among those that wait for an import. Returns false when too many do. */
+  private boolean awaitImport() {
+    metImport = true;
+    return shared.retries().imports().add(point, this);
+  }
+
+  /** Returns a write or a turn that an import has refused to its line. Returns as {@link #follow} does. */
+  private boolean rejoinLine() {
+    if (write == null && fence == null && kind != RetryPolicy.TURN) {
+      return false;
+    }
+    keepsOrder = true;
+    inLine = true;
+    shared.lines().close(this);
+    return follow(remainingMs());
+  }
+
+  private void importEnded() {
+    if (inLine) {
+      shared.lines().open(this);
+    }
+    shared.retries().imports().wake(point);
+  }
+
+  private void leaveOpenLine() {
+    if (!inLine || !shared.lines().isClosed(context, point)) {
+      leaveLine();
     }
   }
 
@@ -243,6 +310,9 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
 
   private void forget() {
     shared.forget().accept(this);
+    if (metImport) {
+      shared.retries().imports().remove(point, this);
+    }
     leaveLine();
   }
 
@@ -283,7 +353,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
   void resumeAfter(BoroughException failure) {
     attempts = 1;
     keepsOrder = false; // it has been sent
-    if (remainingMs() <= 2 * LEAST_MS) {
+    if (remainingMs() <= 2 * LEAST_MS || ImportFlag.isUnfinished(failure, partition)) {
       retry(write.shard(), failure);
     } else {
       last = failure;
@@ -398,7 +468,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
     if (inLine && last != null && last.shard.equals(shard) && last.busId.equals(busId)) {
       CallerContext.runLater(context, () -> {
         if (last.number == attempts && open) { // it has found the leader before this node knew that
-          leaveLine();
+          leaveOpenLine();
         }
       });
     }
@@ -444,7 +514,15 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
       return;
     }
     last = last != null && lackedTime(failure) ? last : failure;
-    int others = waitsForActors() ? shared.waiting().forActors() : shared.waiting().size(shard);
+    waitsForImport = ImportFlag.isUnfinished(last, partition);
+    if (waitsForImport && !awaitImport()) {
+      end(last);
+      return;
+    } else if (waitsForImport && rejoinLine()) {
+      return;
+    }
+    int others = waitsForActors() ? shared.waiting().forActors()
+        : waitsForImport ? shared.waiting().forImports() : shared.waiting().size(shard);
     RandomGenerator random = shared.messenger().ticker().environment().random();
     int failures = isMoved(failure) ? movedCount : attempts;
     long waitMs = Math.min(RetryPolicy.waitMs(failures, failure.code(), others, random), remainingMs());
@@ -495,7 +573,12 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter, Ca
 
   @Override
   public boolean mayFollow() {
-    return !RetryPolicy.isFull(last.code());
+    return !waitsForImport && !RetryPolicy.isFull(last.code());
+  }
+
+  @Override
+  public boolean waitsForImport() {
+    return waitsForImport;
   }
 
   @Override

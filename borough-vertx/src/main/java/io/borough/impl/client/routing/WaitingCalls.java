@@ -14,8 +14,8 @@ import java.util.function.Consumer;
  * succeeds has the others sent too, so that the more of them wait, the less often each has to try: see {@link
  * RetryPolicy#waitMs}.
  *
- * <p>Calls that wait for the actors of their partition say nothing of the shard. They are counted by themselves, so
- * that they neither lengthen the waits of other calls nor take all their capacity.
+ * <p>Calls that wait for the actors or the import of their partition say nothing of the shard. They are counted by
+ * themselves, so that they neither lengthen the waits of other calls nor take all their capacity.
  *
  * <p>Calls that wait for a newer ring or for the end of a split count for the system shard, which holds the ring.
  * Thread: any.
@@ -28,6 +28,7 @@ final class WaitingCalls {
   private final Map<ShardId, Group> groups = new ConcurrentHashMap<>(); // at most one for each shard
   private final AtomicInteger size = new AtomicInteger();
   private final AtomicInteger forActors = new AtomicInteger(); // among them
+  private final AtomicInteger forImports = new AtomicInteger(); // likewise
 
   /** A call that waits. */
   interface Waiter {
@@ -39,6 +40,11 @@ final class WaitingCalls {
 
     /** Returns whether the call was refused because the leader lacks the actors of its partition. */
     default boolean waitsForActors() {
+      return false;
+    }
+
+    /** Returns whether the call was refused because its partition has a part of an import. */
+    default boolean waitsForImport() {
       return false;
     }
   }
@@ -60,7 +66,7 @@ final class WaitingCalls {
 
   void add(ShardId shard, Waiter call) {
     Group group = groups.computeIfAbsent(shard, first -> new Group(ticker));
-    AtomicInteger counted = call.waitsForActors() ? forActors : group.size;
+    AtomicInteger counted = call.waitsForActors() ? forActors : call.waitsForImport() ? forImports : group.size;
     if (group.calls.putIfAbsent(call, counted) == null) {
       counted.incrementAndGet();
       size.incrementAndGet();
@@ -86,6 +92,11 @@ final class WaitingCalls {
   /** Returns how many calls wait for the actors of their partitions. */
   int forActors() {
     return forActors.get();
+  }
+
+  /** Returns how many calls were refused because of an import, and wait for their next attempt. */
+  int forImports() {
+    return forImports.get();
   }
 
   /** Returns how many other calls wait for a shard. */

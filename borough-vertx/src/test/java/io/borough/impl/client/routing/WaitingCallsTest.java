@@ -4,9 +4,11 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.AloneNode;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.ShardId;
@@ -23,6 +25,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @UnitTest
 class WaitingCallsTest {
@@ -77,6 +81,35 @@ class WaitingCallsTest {
       assertThat(requests).filteredOn(Future::failed).allMatch(each -> failureCode(each) == ErrorCode.NO_HANDLER);
       assertThat(node.client.router().waiting.size(ShardId.of(1))).as("others do not wait longer for them").isZero();
       await(node.client.partition("orders").put(Buffer.buffer("key"), Buffer.buffer()));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void callsThatWaitForAnImportLeaveRoomForOthers(boolean writes) {
+    BoroughOptions options = new BoroughOptions();
+    options.getStream().setMaxPendingCalls(100);
+    try (AloneNode node = new AloneNode(options)) {
+      Buffer key = Buffer.buffer("key");
+      AtomicBoolean refuses = new AtomicBoolean();
+      node.serve(Service.RAFT, inbound -> {
+        if (refuses.get()) {
+          inbound.fail(ImportFlag.unfinished("closed"));
+        } else {
+          inbound.reply(new WriteReply(1));
+        }
+      });
+      await(node.client.partition("orders").put(key, key));
+      refuses.set(true);
+      Partition closed = node.client.cluster().partition("closed", 60_000);
+      List<Future<?>> calls =
+          IntStream.range(0, 100).<Future<?>>mapToObj(i -> writes ? closed.put(key, key) : closed.get(key)).toList();
+
+      Awaitility.await().until(() -> calls.stream().filter(each -> !each.isComplete()).count() == 25);
+      assertThat(calls).filteredOn(Future::failed).allMatch(each -> failureCode(each) == ErrorCode.UNAVAILABLE);
+      assertThat(node.client.router().waiting.size(ShardId.of(1))).as("others do not wait longer for them").isZero();
+      refuses.set(false);
+      await(node.client.partition("orders").put(key, key));
     }
   }
 
