@@ -31,7 +31,7 @@ public record Change(Kind kind, String partition, Buffer key, Buffer value, KeyR
     PUT,
     /** The key was deleted. It may have been absent before. */
     DELETE,
-    /** All keys of a range were deleted, by a clear or because the chunks of a blob have expired. */
+    /** All keys of a range were deleted, by a clear or because a blob has expired or was deleted. */
     CLEAR,
     /** The key was deleted because its time to live has ended. */
     EXPIRED,

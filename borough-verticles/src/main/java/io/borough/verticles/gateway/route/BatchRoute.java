@@ -4,6 +4,7 @@ import io.borough.KeyRange;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.write.BatchClient;
 import io.borough.impl.options.OptionValues;
 import io.borough.verticles.gateway.connection.HttpExchange;
 import io.borough.verticles.gateway.connection.HttpResponses;
@@ -54,7 +55,7 @@ public final class BatchRoute {
       return Future.failedFuture(ErrorCode.STOPPED.failure("the request ended before its batch was read"));
     }
     exchange.mayWrite();
-    WriteBatch batch = node.partition(target.partition(), exchange.remainingMs()).batch();
+    WriteBatch batch = BatchClient.withoutCopies(node.partition(target.partition(), exchange.remainingMs()).batch());
     items.forEach(item -> item.addTo(batch));
     return batch.write();
   }

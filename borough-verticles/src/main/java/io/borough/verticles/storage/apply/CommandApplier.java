@@ -51,8 +51,7 @@ import org.rocksdb.RocksDBException;
  * <p>Only keys with a condition are looked up: their revisions are read first, and then followed through the entry's
  * changes. A put without conditions reads nothing, and its bytes are copied from the entry into the batch. Only a put
  * that expires, and a deletion while anything expires, looks for a former expiry of its key. A {@link RangeClearer}
- * reads the beginning of each cleared range. For {@link ReplacedBlobs} a deletion reads the former value, and so does a
- * put in a store that has blobs. One thread.
+ * reads the beginning of each cleared range. For {@link ReplacedBlobs} a deletion reads the former value. One thread.
  */
 final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   static final long MAX_TTL_MS = KeyLayout.MAX_TTL_MS;
@@ -297,16 +296,17 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     }
   }
 
-  private void notePut(int key, int keyLength, int value, int valueLength) throws RocksDBException {
+  /** Notes a put of what may be a blob's head or first chunk, since a deletion cannot read it from the batch. */
+  private void notePut(int key, int keyLength, int value, int valueLength) {
     if (blobs == null) {
       return;
     }
-    byte[] suffix = BlobHead.suffixOfParts(current.bytes(), value, valueLength);
+    byte[] suffix = BlobHead.suffixOfChunks(current.bytes(), value, valueLength);
     if (suffix != null) {
-      memory.noteBlob(batch);
+      blobs.putHead(stored(key, keyLength), suffix);
     }
-    if (memory.hasBlobs()) {
-      blobs.write(stored(key, keyLength), suffix);
+    if (BlobHead.mayBeFirstChunk(current.bytes(), key, keyLength)) {
+      blobs.putFirstChunk(stored(key, keyLength));
     }
   }
 
@@ -402,7 +402,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
 
   /** Adds a put of the current command to the batch. */
   @Override
-  public void put(int key, int keyLength, int value, int valueLength) throws RocksDBException {
+  public void put(int key, int keyLength, int value, int valueLength) {
     notePut(key, keyLength, value, valueLength);
     batch.beginPut();
     key(key, keyLength);
@@ -535,7 +535,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
       expiries.removePointer(db, batch, stored(key, keyLength));
     }
     if (blobs != null) {
-      blobs.write(stored(key, keyLength), null);
+      blobs.delete(stored(key, keyLength));
     }
     batch.beginDelete();
     key(key, keyLength);

@@ -53,7 +53,6 @@ public final class StoreMemory {
   private final FloorApplier floors;
   private final RunningDigest digests = new RunningDigest();
   private final EmptyRanges emptyRanges = new EmptyRanges();
-  private boolean hasBlobs;
   private volatile AppliedState applied;
   private volatile long clockLagMs;
   private volatile long rangeDeletions;
@@ -63,7 +62,6 @@ public final class StoreMemory {
   StoreMemory(GuardedRocksDb database, RocksSettings settings, SessionTable.Bounds bounds) {
     applied = database.applied();
     clockLagMs = database.clockLagMs();
-    hasBlobs = database.use("read whether there are blobs", db -> db.get(KeyLayout.BLOBS_KEY) != null);
     replies = database.use("read the replies in sessions", db -> ReplyTable.load(db, applied.timeMs()));
     arcs = new ArcApplier(database.arc(),
         Untrimmed.read(database.use("read the state of the split", db -> db.get(KeyLayout.UNTRIMMED_KEY))));
@@ -219,18 +217,6 @@ public final class StoreMemory {
   void setClockLag(RawWriteBatch batch, long lagMs) {
     clockLagMs = lagMs;
     batch.put(KeyLayout.CLOCK_LAG_KEY, KeyLayout.int64(lagMs));
-  }
-
-  /** See {@link KeyLayout#BLOBS_KEY}. */
-  boolean hasBlobs() {
-    return hasBlobs;
-  }
-
-  void noteBlob(RawWriteBatch batch) {
-    if (!hasBlobs) {
-      hasBlobs = true;
-      batch.put(KeyLayout.BLOBS_KEY, new byte[0]);
-    }
   }
 
   void setOutboxTotals(OutboxTotals next) {

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
  * @param writes three numbers for each command that has changed entries, in their order: its revision less {@code
  *     afterRevision}, its position in the entry, and its length
  * @param expired what the entry has removed under {@code revision}; an entry with writes has none
- * @param removed the parts of the blobs whose heads the writes have replaced
+ * @param removed the parts of the blobs whose heads the writes have deleted
  */
 public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, long afterRevision, long revision,
     byte[] entry, int[] writes, List<Expired> expired, List<Removed> removed) {
@@ -48,7 +48,7 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
   /** The keys with a prefix, which the write of a revision has removed although its command does not name them. */
   public record Removed(long revision, Buffer prefix) {}
 
-  /** Makes the record of an entry that has replaced no blob. */
+  /** Makes the record of an entry that has deleted no blob. */
   public FeedRecord(long term, long index, long timeMs, long timeOfDayMs, long afterRevision, long revision,
       byte[] entry, int[] writes, List<Expired> expired) {
     this(term, index, timeMs, timeOfDayMs, afterRevision, revision, entry, writes, expired, List.of());

@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
  *                                     "arc" -> {@link Arc}, "clock lag" -> int64; since format 3
  *                                     "untrimmed" -> {@link Untrimmed}; since feature level 11
  *                                     "unchanged" -> int64 revision | int64 later revision; since feature level 12
- *                                     "blobs" -> nothing; since feature level 15
  * 01 | NAME | key                     -> 01 | int64 revision | value
  *                                     or 02 | int64 revision | int64 when it expires | value; since format 3
  * 02 | 16 bytes of a session's id | int64 index -> {@link WriteSession}; since format 2
@@ -80,9 +79,6 @@ public final class KeyLayout {
 
   /** Metadata: two revisions, after the first of which no entry of an application has changed up to the second. */
   public static final byte[] UNCHANGED_KEY = metadata("unchanged");
-
-  /** Metadata: present once an entry of feature level 15 or higher has written the head of a blob. */
-  public static final byte[] BLOBS_KEY = metadata("blobs");
 
   /** The bytes of a stored value before the user's bytes. */
   public static final int VALUE_HEADER_BYTES = 9;

@@ -11,6 +11,7 @@ import io.borough.impl.async.Environment;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.write.BatchClient;
 import io.borough.impl.client.write.TransactionClient;
 import io.borough.impl.command.Command.Mutation.Put;
 import io.borough.impl.flow.Reading;
@@ -48,7 +49,7 @@ import java.util.function.LongPredicate;
  * <p>Thread: the one that uses the stream, and the caller's context after its end.
  */
 public final class BlobClient {
-  static final int CHUNK_BYTES = 64 * 1024;
+  static final int CHUNK_BYTES = BlobHead.MAX_CHUNK_BYTES;
   static final int PAGE_CHUNKS = 3; // with their keys, four exceed a page of the default size
 
   private static final int PART_CHUNKS = 16; // they share an entry of the log
@@ -94,12 +95,12 @@ public final class BlobClient {
     return chunksOf(id.getBuffer(0, id.length() - 1));
   }
 
-  /** Removes the chunks of the blob that the key has now, and those that nobody has finished. */
-  private void clearFormer(Transaction transaction, Buffer head, long nowMs) {
+  /** Removes the chunks of the blob that the key has now, and those of all blobs that began before a time. */
+  private void clearFormer(Transaction transaction, Buffer head, long beforeMs) {
     if (BlobHead.isHead(head)) {
       transaction.clear(KeyRange.prefix(expiryOf(BlobHead.of(head).id())));
     }
-    transaction.clear(KeyRange.all().gte(chunks(0)).lt(chunks(nowMs - ABANDONED_MS)));
+    transaction.clear(KeyRange.all().gte(chunks(0)).lt(chunks(beforeMs)));
   }
 
   /** Makes a put or a delete depend on the key's revision, which is 0 for an absent key. Returns this. */
@@ -121,7 +122,9 @@ public final class BlobClient {
 
   public Future<Boolean> delete() {
     return partition.transact(transaction -> replaced(transaction).map(head -> {
-      clearFormer(transaction, head, clock.wallMs());
+      long nowMs = clock.wallMs();
+      boolean isOverwritten = head != null && !BlobHead.isHead(head); // a put has left the chunks of a former head
+      clearFormer(transaction, head, isOverwritten ? nowMs + 1 : nowMs - ABANDONED_MS);
       transaction.delete(key);
       return head != null;
     }));
@@ -263,7 +266,7 @@ public final class BlobClient {
       List<Put> puts = new ArrayList<>();
       waiting.forEach(chunk -> puts.add(new Put(chunksOf(id).appendInt(chunks++), chunk)));
       waiting.clear();
-      parts.add(puts, batchBytes, partition::batch);
+      parts.add(puts, batchBytes, () -> BatchClient.withoutCopies(partition.batch()));
     }
 
     /**
@@ -288,7 +291,7 @@ public final class BlobClient {
         if (anchor.isAcquired()) {
           transaction.delete(firstKey);
         }
-        clearFormer(transaction, former, beganMs);
+        clearFormer(transaction, former, beganMs - ABANDONED_MS);
         Buffer head = new BlobHead(id, bytes, chunks).toValue();
         if (ttl == null) {
           transaction.put(key, head);

@@ -58,6 +58,14 @@ public final class BatchClient implements WriteBatch {
     return batch;
   }
 
+  /** Returns a partition's batch for buffers of Borough's own, which do not change before the write is encoded. */
+  public static WriteBatch withoutCopies(WriteBatch batch) {
+    if (batch instanceof BatchClient own) {
+      own.copies = false;
+    }
+    return batch;
+  }
+
   private Buffer kept(Buffer given) {
     return copies ? given.copy() : given;
   }
