@@ -194,7 +194,7 @@ public final class RewindCommand extends PartitionCommand {
       console().warn(NAME, notExact + " a rewind also writes what its plan does not list: feeds see a drop, all entries"
           + " get new revisions, and all timers lose their principals and failures, which the undo file lacks too");
     }
-    if (show(plan, time)) {
+    if (show(plan, time, notExact)) {
       saveUndo(present, revision);
       replace(sha256, selected);
       print(JsonObject.of("rewound", true, "undo", undo.toString()),
@@ -238,12 +238,15 @@ public final class RewindCommand extends PartitionCommand {
   }
 
   /** Prints the plan, and returns whether it is to be carried out. */
-  private boolean show(RewindPlan plan, String time) throws IOException, CommandException {
+  private boolean show(RewindPlan plan, String time, String notExact) throws IOException, CommandException {
     print(JsonObject.of("partition", partitionName(), "time", time).mergeIn(plan.toJson()),
         (Escapes.line("a rewind of " + partitionName() + " to " + time)
             + (plan.hasChanges() ? "\n" : " changes nothing\n") + plan.toText()).stripTrailing());
     if (dryRun || !plan.hasChanges()) {
       return false;
+    } else if (notExact != null && !force) {
+      throw failure("nothing was changed, since " + notExact + " a rewind cancels all tasks for good, and timers lose"
+          + " their principals. Use credentials with that role, or give --force");
     } else if (plan.needsForce() && !force) {
       throw failure("nothing was changed, since " + (unread != null ? unread : "a rewind cannot undo all of this")
           + ". Correct the partition by a turn, or give --force");

@@ -319,6 +319,10 @@ class RewindCommandTest {
 
       token = writer;
       Files.delete(undo());
+      assertThat(failed("rewind", "owned/1", "--backup", backup, "--no-timers"))
+          .contains("nothing was changed, since without the role operator", "--force");
+      assertThat(await(serving.partition("owned/1").timers(null, 1))).hasSize(1);
+      assertThat(undo()).doesNotExist();
       assertThat(run("rewind", "owned/1", "--backup", backup, "--force").err())
           .contains("without the role operator a rewind also writes what its plan does not list");
       assertThat(await(serving.partition("owned/1").timers(null, 1))).isEmpty();
