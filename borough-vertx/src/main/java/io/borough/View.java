@@ -35,8 +35,7 @@ public interface View {
   String name();
 
   /**
-   * Reads a range up to its limit, as {@link #list(ScanOptions, String)} reads a first page. Fails with {@code
-   * BATCH_TOO_LARGE} when a page does not hold these rows.
+   * Reads the first page of a range, as {@link #list(ScanOptions, String)} does.
    *
    * @param options the range of the rows' keys, the direction and the limit
    * @return the first rows

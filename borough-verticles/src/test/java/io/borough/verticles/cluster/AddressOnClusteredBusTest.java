@@ -173,9 +173,12 @@ class AddressOnClusteredBusTest {
   @ParameterizedTest
   @CsvSource({"stream,[body]", "both,[rest]"})
   void aReplyWithAStreamFails(String partition, String streams) {
-    assertThatThrownBy(() -> await(plainVertx.eventBus().request(ADDRESS, "", to(partition))))
-        .hasMessageContainingAll("UNREADABLE_REPLY", streams).isInstanceOfSatisfying(ReplyException.class,
-            failure -> assertThat(failure.failureCode()).isEqualTo(500));
+    try (CapturedLog log = new CapturedLog()) {
+      assertThatThrownBy(() -> await(plainVertx.eventBus().request(ADDRESS, "", to(partition))))
+          .hasMessageContaining("UNREADABLE_REPLY").isInstanceOfSatisfying(ReplyException.class,
+              failure -> assertThat(failure.failureCode()).isEqualTo(500));
+      log.awaitLine("UNREADABLE_REPLY", streams);
+    }
   }
 
   @Test

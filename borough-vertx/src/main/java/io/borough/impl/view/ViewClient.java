@@ -6,10 +6,8 @@ import io.borough.ViewGroups;
 import io.borough.ViewPage;
 import io.borough.ViewReading;
 import io.borough.ViewTotals;
-import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.error.Failures;
 import io.borough.info.ViewInfo;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -59,14 +57,7 @@ final class ViewClient implements View {
 
   @Override
   public Future<ViewPage> list(ScanOptions options) {
-    long limit = options == null ? ScanOptions.DEFAULT_LIMIT : options.getLimit();
-    return list(options, null).map(page -> {
-      if (page.more() && page.rows().size() != limit) {
-        throw Failures.received(ErrorCode.BATCH_TOO_LARGE.failure("a page of view " + name + " holds only the first "
-            + page.rows().size() + " rows of the range: set a limit, or read pages by list(options, cursor)"));
-      }
-      return page;
-    });
+    return list(options, null);
   }
 
   @Override

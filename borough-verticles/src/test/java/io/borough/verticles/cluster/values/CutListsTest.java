@@ -12,8 +12,6 @@ import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.TypedEntry;
 import io.borough.TypedTurn;
-import io.borough.View;
-import io.borough.ViewRow;
 import io.borough.WriteBatch;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
@@ -21,7 +19,6 @@ import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -101,17 +98,6 @@ public class CutListsTest {
     assertThat(List.of(39, 1_000)).map(limit -> shown(await(partition.timers(null, limit))))
         .containsExactly("39 cut", "40 all");
     assertThat(NODE.header("/partitions/timers/timers?limit=1000", "Borough-More")).isEqualTo("true");
-  }
-
-  @Test
-  void aViewIsNotCutUnlessItIsReadInPagesOrWithALimit() {
-    filled("viewed", View.MAX_PAGE_ROWS + 1);
-    View view = NODE.borough().view("cut", 1, "viewed", (_, entry) -> List.of(new ViewRow(entry.key(), entry.value())));
-    await(view.awaitCurrent(Duration.ofMinutes(1)));
-
-    assertThat(failure(view.list(new ScanOptions())).code()).isEqualTo(ErrorCode.BATCH_TOO_LARGE);
-    assertThat(await(view.list(new ScanOptions(), null)).more()).isTrue();
-    assertThat(await(view.list(limit(View.MAX_PAGE_ROWS))).more()).isTrue();
   }
 
   @Test
