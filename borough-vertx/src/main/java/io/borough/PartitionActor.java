@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.service.ActorCallers;
 import io.borough.impl.service.ServiceCallContext;
 import io.borough.impl.spi.DecodedEntries;
 import io.vertx.core.Future;
@@ -157,7 +158,11 @@ public abstract class PartitionActor {
   /** Calls a method at once, on a context on which this actor finds the turn. */
   final <T> Future<T> callWithin(ReadTurn turn, Supplier<Future<T>> method) {
     boolean isWithin = declaresState() && ServiceCallContext.turnOf(this) == turn; // the node has made the context
-    return isWithin ? method.get() : ServiceCallContext.call(this, turn, method);
+    return isWithin ? method.get() : ServiceCallContext.call(this, callers(), turn, method);
+  }
+
+  private ActorCallers callers() {
+    return this instanceof ServiceActor service ? service.callers : null;
   }
 
   final boolean declaresState() {

@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.flow.FedStream;
+import io.borough.impl.service.ActorCallers;
 import io.borough.impl.service.ActorCalls;
 import io.borough.impl.service.ActorClasses;
 import io.borough.impl.service.ServiceCallContext;
@@ -62,6 +63,7 @@ public abstract class ServiceActor extends PartitionActor {
     NamedTimers.readDeclarationsBy(actor -> actor.timerNames);
   }
 
+  final ActorCallers callers = new ActorCallers();
   private ServiceInterface service; // null until the first call when the actor was deployed by its class alone
   private List<String> timerNames = List.of();
   private boolean checked; // whether a call has found the class fit for the interface
@@ -134,7 +136,7 @@ public abstract class ServiceActor extends PartitionActor {
    *     continues on another thread or context keeps what this has returned before
    */
   protected final Turn turn() {
-    if (ServiceCallContext.turnOf(this) instanceof Turn turn) {
+    if (ServiceCallContext.turnForCodeOf(this) instanceof Turn turn) {
       return turn;
     }
     throw new IllegalStateException("there is no turn here: the method that is being called is marked @Shared, or this"
@@ -144,12 +146,16 @@ public abstract class ServiceActor extends PartitionActor {
   /**
    * Returns the partition for a {@link Shared} method; for another method its {@link #turn()}.
    *
+   * <p>To use the {@linkplain Call#principal principal} in a continuation, call this at the method's start. A future
+   * that several calls share continues on the context of one. So once the actor has had a call for another principal
+   * beside or after that one, what a continuation gets here throws if it is asked for the principal or to pass it on.
+   *
    * @return the partition as the method reads it
    * @throws IllegalStateException outside of a call, also when another thread or verticle continues the method: that
    *     one uses what the method got before
    */
   protected final ReadTurn state() {
-    ReadTurn called = ServiceCallContext.turnOf(this);
+    ReadTurn called = ServiceCallContext.turnForCodeOf(this);
     if (called == null) {
       throw new IllegalStateException("no method of the service is being called on this context: take state() along");
     }

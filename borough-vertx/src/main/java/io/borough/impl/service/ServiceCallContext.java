@@ -2,6 +2,8 @@ package io.borough.impl.service;
 
 import io.borough.PartitionActor;
 import io.borough.ReadTurn;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.service.ActorCallers.Visit;
 import io.borough.impl.spi.ContextOfCall;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -21,15 +23,25 @@ import java.util.function.Supplier;
 public final class ServiceCallContext {
   private ServiceCallContext() {}
 
-  /** Calls a method at once on a context that holds the turn: the call's own, or a duplicate of the current one. */
-  public static <T> Future<T> call(PartitionActor actor, ReadTurn turn, Supplier<Future<T>> method) {
+  /**
+   * Calls a method at once on a context that holds the turn: the call's own, or a duplicate of the current one.
+   *
+   * @param callers those of a service; null for another actor, which cannot look its turn up
+   */
+  public static <T> Future<T> call(PartitionActor actor, ActorCallers callers, ReadTurn turn,
+      Supplier<Future<T>> method) {
     ContextInternal current = ContextInternal.current();
     ContextInternal context = turn instanceof ContextOfCall call && call.ownContext() == current ? current
         : current.duplicate(sharesLocals(current, turn));
-    ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).put(actor, turn);
+    Map<Object, Object> locals = Contexts.locals(context);
+    locals.put(actor, turn);
+    Visit visit = callers == null ? null : callers.begin(turn);
+    if (visit != null) {
+      locals.put(Visit.class, visit);
+    }
     ContextInternal before = context.beginDispatch();
     try {
-      return method.get();
+      return visit == null ? method.get() : visit.call(method);
     } finally {
       context.endDispatch(before);
     }
@@ -50,6 +62,13 @@ public final class ServiceCallContext {
     ContextInternal context = ContextInternal.current();
     return context == null ? null
         : (ReadTurn) ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).get(actor);
+  }
+
+  /** Returns the same for the actor's own code. Where the principal is ambiguous, the result refuses to use it. */
+  public static ReadTurn turnForCodeOf(PartitionActor actor) {
+    ReadTurn turn = turnOf(actor);
+    return turn != null && Contexts.local(ContextInternal.current(), Visit.class) instanceof Visit visit
+        && visit.isAmbiguous() ? AmbiguousCall.of(turn) : turn;
   }
 
   /** Returns a context on the event loop of the current one, which may be a worker's, with the application's locals. */

@@ -6,4 +6,7 @@ import io.vertx.core.Context;
 public interface ContextOfCall {
   /** Returns the duplicated context that no other call has; null when the node has made none. */
   Context ownContext();
+
+  /** Returns whether the actor has answered, or has no more time. */
+  boolean hasEnded();
 }

@@ -57,7 +57,7 @@ class TypedServiceTest {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) ->
         switch (method.getName()) {
           case "payload" -> request;
-          case "sender", "timer", "taskResult" -> null;
+          case "sender", "timer", "taskResult", "principal" -> null;
           case "toString" -> "the turn of " + request.headers().get(ServiceActor.METHOD);
           default -> throw new UnsupportedOperationException(method.getName());
         }));
