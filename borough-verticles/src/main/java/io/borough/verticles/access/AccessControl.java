@@ -5,6 +5,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.file.TextFiles;
 import io.borough.impl.log.LogLimiter;
 import io.borough.impl.security.CertificateIdentity;
+import io.borough.impl.security.CertificateLimits;
 import io.borough.options.SecurityOptions;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
@@ -37,6 +38,7 @@ public final class AccessControl {
   private final boolean open;
   private final FollowedFile file; // null for none
   private final WebTokens webTokens; // null for none
+  private final CertificateLimits limits;
   private final AtomicLong fileVersion = new AtomicLong();
   private final LogLimiter takenNames = new LogLimiter(16, Duration.ofMinutes(1));
   private volatile Tokens tokens;
@@ -49,6 +51,13 @@ public final class AccessControl {
    *     option
    */
   public AccessControl(Vertx vertx, SecurityOptions security, boolean certificates, Ticker ticker) {
+    this(vertx, security, certificates, CertificateLimits.NONE, ticker);
+  }
+
+  /** Does the same for a node, whose limits tell whether it lacks the tokens file of the others. */
+  public AccessControl(Vertx vertx, SecurityOptions security, boolean certificates, CertificateLimits limits,
+      Ticker ticker) {
+    this.limits = limits;
     Tokens fixed = Tokens.of(security.getHttpToken());
     tokens = fixed;
     file = security.getTokensPath().isEmpty() ? null : new FollowedFile("security.tokensPath",
@@ -156,7 +165,7 @@ public final class AccessControl {
 
   /** Returns a number that grows after each change of the tokens or the keys. */
   long version() {
-    return fileVersion.get() + (webTokens == null ? 0 : webTokens.keysVersion());
+    return fileVersion.get() + limits.version() + (webTokens == null ? 0 : webTokens.keysVersion());
   }
 
   /** Returns a test of whether the token of an accepted {@code Authorization}, or of null, has expired. */
@@ -172,7 +181,8 @@ public final class AccessControl {
       return lines.getFirst();
     } else if (certificate.isNode()) {
       return Grant.ofEverything(NODE + certificate.name());
-    } else if (file == null) { // as on the other ports: clients use data and do not change the cluster
+    } else if (file == null && webTokens == null && !CertificateLines.areMissing(limits)) { // no sub has its name
+      // As on the other ports: clients use data and do not change the cluster.
       return new Grant(certificate.name(), EnumSet.complementOf(EnumSet.of(AccessRole.OPERATOR)), List.of());
     }
     return new Grant(certificate.name(), EnumSet.noneOf(AccessRole.class), List.of());

@@ -2,6 +2,7 @@ package io.borough.verticles.access;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.file.TextFiles;
+import io.borough.impl.membership.Membership;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.impl.security.CertificateLimits;
 import io.borough.options.SecurityOptions;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class CertificateLines implements CertificateLimits {
   private static final String BUS_MAP = "borough.certificateLines";
   private static final String OPTION = "security.tokensPath";
+  private static final String MISSING = "missing";
 
   private final String path;
   private final FollowedFile file;
@@ -39,8 +41,10 @@ public final class CertificateLines implements CertificateLimits {
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION} when the tokens file cannot be used
    */
   public static CertificateLimits of(SecurityOptions security) {
-    return security.getCertPath().isEmpty() || security.getTokensPath().isEmpty() ? NONE
-        : new CertificateLines(security.getTokensPath());
+    if (security.getCertPath().isEmpty()) {
+      return NONE;
+    }
+    return security.getTokensPath().isEmpty() ? new MissingLines() : new CertificateLines(security.getTokensPath());
   }
 
   /** Keeps the limits that guard the event bus of a Vert.x up to date, until that Vert.x closes. */
@@ -51,7 +55,39 @@ public final class CertificateLines implements CertificateLimits {
         lines.reload();
         return null;
       }, false));
+    } else if (limits instanceof MissingLines missing) {
+      guarding(vertx).put(MISSING, missing);
     }
+  }
+
+  /**
+   * Has a node with a tokens file announce whether that limits a certificate, and one without follow the others.
+   *
+   * @return ends that
+   */
+  public static Runnable shareBy(Membership membership, CertificateLimits limits, Vertx vertx) {
+    if (limits instanceof CertificateLines lines) {
+      membership.setLimitsCertificates(lines.limitsAny());
+      long timer =
+          vertx.setPeriodic(AccessControl.RELOAD_MS, tick -> membership.setLimitsCertificates(lines.limitsAny()));
+      return () -> vertx.cancelTimer(timer);
+    }
+    for (Object each : new Object[] {limits, guarding(vertx).get(MISSING)}) { // the event bus has limits of its own
+      if (each instanceof MissingLines missing) {
+        membership.onChange(changed -> membership.all().stream()
+            .filter(other -> other.data() && membership.isOurs(other)).forEach(missing::note));
+      }
+    }
+    return () -> { };
+  }
+
+  /** Returns whether a node lacks the tokens file by which another node limits certificates. */
+  static boolean areMissing(CertificateLimits limits) {
+    return limits instanceof MissingLines missing && missing.refusesClients();
+  }
+
+  private boolean limitsAny() {
+    return tokens.ofCertificates().stream().anyMatch(line -> isLimited(line, false));
   }
 
   /**
@@ -61,8 +97,7 @@ public final class CertificateLines implements CertificateLimits {
    */
   public static void requireOn(Vertx vertx, CertificateLimits limits) {
     if (vertx.isClustered() && limits instanceof CertificateLines lines
-        && !lines.path.equals(guarding(vertx).get(OPTION))
-        && lines.tokens.ofCertificates().stream().anyMatch(line -> isLimited(line, false))) {
+        && !lines.path.equals(guarding(vertx).get(OPTION)) && lines.limitsAny()) {
       throw ErrorCode.INVALID_OPTION.failure(OPTION + ": " + lines.path + " limits certificates, which could read and"
           + " write everything by the event bus of this clustered Vert.x. Build the Vert.x by"
           + " ClusteredVertx.builder(options) with the same file, or set transport to SOCKETS on every node and"
@@ -70,7 +105,7 @@ public final class CertificateLines implements CertificateLimits {
     }
   }
 
-  private static LocalMap<String, String> guarding(Vertx vertx) {
+  private static LocalMap<String, Object> guarding(Vertx vertx) {
     return vertx.sharedData().getLocalMap(BUS_MAP);
   }
 

@@ -10,6 +10,7 @@ import io.borough.impl.error.Failures;
 import io.borough.impl.http.feed.FeedResponse;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.security.CertificateLimits;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -124,7 +125,8 @@ public final class GatewayVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     return vertx.executeBlocking(() -> {
-      AccessControl access = new AccessControl(vertx, options.getSecurity(), certificates != null, node.ticker());
+      AccessControl access = new AccessControl(vertx, options.getSecurity(), certificates != null,
+          certificates == null ? CertificateLimits.NONE : certificates.limits(), node.ticker());
       metrics = new GatewayMetrics(node.applicationRegistry(), node.nodeId()); // loads hundreds of classes
       metrics.show(node.metrics());
       return access;

@@ -25,6 +25,7 @@ import io.borough.info.Health;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
+import io.borough.verticles.access.CertificateLines;
 import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.admission.RequestLimit;
 import io.borough.verticles.backup.BackupVerticle;
@@ -264,6 +265,13 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
       resources.add(client::close);
       String port = opened.ports().busPort() > 0 ? "busPort" : "port";
       client.refusals().onRefusal((sender, why) -> guards.messages().record(port, sender, why));
+      if (home.certificates() != null) {
+        Runnable end = CertificateLines.shareBy(client.membership(), home.certificates().limits(), opened.vertx());
+        resources.add(() -> {
+          end.run();
+          return Future.succeededFuture();
+        });
+      }
       return opened;
     });
   }

@@ -81,6 +81,18 @@ class AccessControlTest {
         .doesNotThrowAnyException();
   }
 
+  /** Its name could be the subject of a JSON web token. */
+  @Test
+  void besideJsonWebTokensACertificateWithoutALineOpensNothing() throws IOException {
+    Path keys = Files.writeString(folder.resolve("keys"),
+        "{\"keys\":[{\"kty\":\"oct\",\"alg\":\"HS256\",\"k\":\"" + "a".repeat(43) + "\"}]}");
+    AccessControl access =
+        new AccessControl(null, new SecurityOptions().setJwtKeys(keys.toString()), true, Ticker.SYSTEM);
+
+    assertThat(access.grantOf(null, new CertificateIdentity(false, "reports", List.of())).result().roles())
+        .isEmpty();
+  }
+
   /** A misspelt line must not let somebody in further than it says. */
   @ParameterizedTest
   @ValueSource(strings = {

@@ -5,12 +5,14 @@ import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.info.NodeInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
 import io.borough.options.Transport;
 import io.borough.testing.Certificates;
 import io.borough.testing.Futures;
+import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.CapturedLog;
 import io.vertx.core.Future;
@@ -88,6 +90,34 @@ class LimitedCertificatesTest {
       failure(billing.partition("wallet/ann").put(KEY, Buffer.buffer("2")));
     }
     assertThat(await(node.partition("wallet/ann").get(KEY))).hasToString("1");
+  }
+
+  @Test
+  void aNodeWithoutTheTokensFileTakesNoClientWhileAnotherLimitsCertificates() throws IOException {
+    assertSecondNodeTakesNoClient(Transport.SOCKETS);
+  }
+
+  @LongTest
+  @Test
+  void theEventBusOfANodeWithoutTheTokensFileTakesNoClientEither() throws IOException {
+    assertSecondNodeTakesNoClient(Transport.BUS);
+  }
+
+  private void assertSecondNodeTakesNoClient(Transport transport) throws IOException {
+    Path tokens =
+        Files.writeString(folder.resolve("tokens"), "{\"certificate\":\"reports\",\"roles\":[\"reader\"]}\n");
+    int first = portOf(node(issue("n", "borough://borough/node/n").setTokensPath(tokens.toString()))
+        .setTransport(transport));
+
+    try (CapturedLog log = new CapturedLog()) {
+      await(start(node(issue("m", "borough://borough/node/m")).setTransport(transport)
+          .setDataDir(folder.resolve("second").toString()).setBase(List.of("127.0.0.1:" + first))));
+      int second = await(started.getLast().ring()).nodes().stream().mapToInt(NodeInfo::port)
+          .filter(port -> port != first).findAny().orElseThrow();
+
+      assertRefused(start(client(transport, second, issue("reports"))), log, "and this node has no tokens file");
+      assertThat(log.text()).contains("Give this node the same security.tokensPath");
+    }
   }
 
   private static void assertRefused(Future<Void> start, CapturedLog log, String words) {

@@ -58,6 +58,7 @@ public final class Membership implements LiveNodes {
   private List<String> turns = List.of(); // guarded by this
   private List<String> handlers = List.of(); // guarded by this
   private List<PatternVersion> versions = List.of(); // guarded by this
+  private boolean limitsCertificates; // guarded by this
   private volatile NodeAnnouncement self; // changed under this lock
   private volatile NodeAnnouncement twin; // of this node's node id
 
@@ -119,7 +120,7 @@ public final class Membership implements LiveNodes {
       throw new IllegalArgumentException(announcement.busId() + " is not this node's bus id " + messenger.busId());
     }
     NodeAnnouncement own = announcement.withAnswer(false).withSerial(++changesOfSelf)
-        .withTurns(turns).withHandlers(handlers).withVersions(versions);
+        .withTurns(turns).withHandlers(handlers).withVersions(versions).withLimitsCertificates(limitsCertificates);
     self = own;
     messenger.belongTo(own.clusterId());
     context.runOnContext(now -> {
@@ -136,6 +137,15 @@ public final class Membership implements LiveNodes {
     turns = List.copyOf(ofTurns);
     handlers = List.copyOf(ofHandlers);
     if (self != null) {
+      setSelf(self);
+    }
+  }
+
+  /** Sets whether this node's tokens file keeps a certificate from the ports, and publishes a change. */
+  public synchronized void setLimitsCertificates(boolean limits) {
+    boolean changed = limits != limitsCertificates;
+    limitsCertificates = limits;
+    if (changed && self != null) {
       setSelf(self);
     }
   }

@@ -35,10 +35,12 @@ public sealed interface MembershipMessages extends RecordMessage {
    *     host is an address
    * @param handlers the patterns for which the node has request handlers; empty from an earlier build
    * @param versions of the patterns whose actors have one; empty from an earlier build
+   * @param limitsCertificates whether the node's tokens file keeps a certificate from the ports; false from an earlier
+   *     build
    */
   record NodeAnnouncement(BusId busId, boolean data, RingNode node, String clusterId, List<String> base,
       boolean answer, long serial, List<String> turns, String ip, List<String> handlers,
-      List<PatternVersion> versions) implements MembershipMessages {
+      List<PatternVersion> versions, boolean limitsCertificates) implements MembershipMessages {
     /**
      * The version of published announcements. 1 had no serial; the fields of 2, 3 and 4 are the same, the frames are
      * not.
@@ -69,28 +71,38 @@ public sealed interface MembershipMessages extends RecordMessage {
     /** Creates an announcement of a node without turns. */
     public NodeAnnouncement(BusId busId, boolean data, RingNode node, String clusterId, List<String> base,
         boolean answer, long serial) {
-      this(busId, data, node, clusterId, base, answer, serial, List.of(), node.host(), List.of(), List.of());
+      this(busId, data, node, clusterId, base, answer, serial, List.of(), node.host(), List.of(), List.of(), false);
     }
 
     public NodeAnnouncement withAnswer(boolean wanted) {
       return answer == wanted ? this
-          : new NodeAnnouncement(busId, data, node, clusterId, base, wanted, serial, turns, ip, handlers, versions);
+          : new NodeAnnouncement(busId, data, node, clusterId, base, wanted, serial, turns, ip, handlers, versions,
+              limitsCertificates);
     }
 
     public NodeAnnouncement withSerial(long number) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, number, turns, ip, handlers, versions);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, number, turns, ip, handlers, versions,
+          limitsCertificates);
     }
 
     public NodeAnnouncement withTurns(List<String> patterns) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, patterns, ip, handlers, versions);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, patterns, ip, handlers, versions,
+          limitsCertificates);
     }
 
     public NodeAnnouncement withHandlers(List<String> patterns) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, patterns, versions);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, patterns, versions,
+          limitsCertificates);
     }
 
     public NodeAnnouncement withVersions(List<PatternVersion> next) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, handlers, next);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, handlers, next,
+          limitsCertificates);
+    }
+
+    public NodeAnnouncement withLimitsCertificates(boolean limits) {
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, handlers, versions,
+          limits);
     }
 
     /** Returns the {@link #versions} by their patterns. */
@@ -112,7 +124,7 @@ public sealed interface MembershipMessages extends RecordMessage {
     /** Returns the announcement of a node whose host has this IP address. */
     public NodeAnnouncement withIp(String address) {
       return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, address, handlers,
-          versions);
+          versions, limitsCertificates);
     }
 
     /** Returns what a node keeps of this announcement: of a client's at most 2 KiB, or null when that is too little. */
@@ -149,7 +161,8 @@ public sealed interface MembershipMessages extends RecordMessage {
       node.writeFirstFields(wire);
       wire.text(clusterId).list(base, WireWriter::text).bool(answer).int64(serial)
           .int32(node.featureLevel()); // earlier versions ignore what follows the serial
-      boolean hasLife = !node.life().equals(Life.NONE) || !versions.isEmpty();
+      boolean hasVersions = !versions.isEmpty() || limitsCertificates;
+      boolean hasLife = !node.life().equals(Life.NONE) || hasVersions;
       if (!turns.isEmpty() || !ip.equals(node.host()) || !handlers.isEmpty() || hasLife) {
         wire.list(turns, WireWriter::text).text(ip);
       }
@@ -159,8 +172,8 @@ public sealed interface MembershipMessages extends RecordMessage {
       if (hasLife) {
         wire.message(node.life());
       }
-      if (!versions.isEmpty()) {
-        wire.list(versions, (out, each) -> out.text(each.pattern()).int32(each.version()));
+      if (hasVersions) {
+        wire.list(versions, (out, each) -> out.text(each.pattern()).int32(each.version())).bool(limitsCertificates);
       }
     }
 
@@ -179,7 +192,8 @@ public sealed interface MembershipMessages extends RecordMessage {
       node = node.withLife(Life.readFrom(wire));
       List<PatternVersion> versions =
           wire.remaining() == 0 ? List.of() : wire.list(in -> new PatternVersion(in.text(), in.int32()));
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, handlers, versions);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, handlers, versions,
+          wire.remaining() > 0 && wire.bool());
     }
   }
 

@@ -202,6 +202,11 @@ public final class NodeCertificates implements AutoCloseable {
     return holder;
   }
 
+  /** Returns the limits by which {@link #admit} refuses. */
+  public CertificateLimits limits() {
+    return limits;
+  }
+
   /** Returns a number that changes when {@link #admit} may refuse a connection that it has admitted. */
   public long limitsVersion() {
     return limits.version();
