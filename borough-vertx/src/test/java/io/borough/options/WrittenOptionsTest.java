@@ -44,6 +44,8 @@ class WrittenOptionsTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
       {'stream':{'yielding-uploads':true}}       | stream.yielding-uploads: this option was deleted
+      {'stream':{'refuseSpentSources':true}}     | stream.refuseSpentSources: this option was deleted
+      {'borough.raft.fsinc':true}                | borough.raft.fsinc: there is no such option
       {'raft':{'fsync':true},'raft.fsync':false} | raft.fsync: is given twice
       {'raft.fsink':true}                        | raft.fsink: there is no such option
       {'port.x':1}                               | port.x: there is no such option

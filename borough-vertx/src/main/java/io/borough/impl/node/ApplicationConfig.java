@@ -41,9 +41,19 @@ public final class ApplicationConfig {
    */
   static BoroughOptions read(JsonObject config) {
     LauncherConf.refuseRepeatedKeys();
-    if (!hasSection(config)) {
-      return readWhole(config);
-    }
+    BoroughOptions options = hasSection(config) || hasKeyOfFile(config) ? readOwnKeys(config) : readWhole(config);
+    requireProtections(options, config);
+    return options;
+  }
+
+  /** A key with the node's prefix that is no system property shows that a file was read, such as one of properties. */
+  private static boolean hasKeyOfFile(JsonObject config) {
+    return config.fieldNames().stream().anyMatch(
+        key -> key.startsWith(SECTION + ".") && !OWN_PROPERTIES.contains(key) && System.getProperty(key) == null);
+  }
+
+  /** Reads a configuration whose other keys are the application's. */
+  private static BoroughOptions readOwnKeys(JsonObject config) {
     Map<String, Object> values = valuesIn(config);
     for (MisplacedOptions.Key key : MisplacedOptions.in(config, DEFAULTS.keySet())) {
       boolean isGiven = key.options().stream().anyMatch(values::containsKey);
@@ -53,9 +63,7 @@ public final class ApplicationConfig {
         LOG.warn(key.advice());
       }
     }
-    BoroughOptions options = options(values, "");
-    NodeVariables.refuseTokenOfCommands(options, config.getMap());
-    return options;
+    return options(values, "");
   }
 
   /** Reads a configuration that has nothing but options. Variables alone are what remains of a missing file. */
@@ -91,7 +99,30 @@ public final class ApplicationConfig {
             + " from its constructor. Set it there, or rename the key if it is the application's");
       }
     }
+    requireProtections(options, config);
+  }
+
+  /** Refuses a protection that the process was given and the node lacks. Vert.x's launcher passes on only a file. */
+  private static void requireProtections(BoroughOptions options, JsonObject config) {
+    DEFAULTS.keySet().stream().filter(NodeVariables::protects).forEach(option -> {
+      List<String> variables = NodeVariables.of(option).stream().filter(each -> System.getenv(each) != null).toList();
+      variables.forEach(each -> requireProtection(options, option, each, System.getenv(each)));
+      String property = SECTION + "." + option;
+      if (variables.isEmpty() && System.getProperty(property) != null) { // a variable replaces the property
+        requireProtection(options, option, property, System.getProperty(property));
+      }
+    });
     NodeVariables.refuseTokenOfCommands(options, config.getMap());
+    NodeVariables.refuseTokenOfCommands(options, System.getenv());
+  }
+
+  private static void requireProtection(BoroughOptions options, String option, String name, String value) {
+    NodeVariables.refuseEmpty(name, value);
+    if (!has(options, option, value)) {
+      throw ErrorCode.INVALID_OPTION.failure(name + ": is set, but the node's option " + option + " lacks its value,"
+          + " because a verticle reads only its configuration. Pass it on, as the stores env and sys of vertx-config"
+          + " do, or unset it");
+    }
   }
 
   private static boolean has(BoroughOptions options, String option, Object value) {
@@ -155,7 +186,12 @@ public final class ApplicationConfig {
 
   /** Returns whether a name is that of an option, or of an object of options such as {@code raft}. */
   static boolean isOption(String name) {
-    return DEFAULTS.keySet().stream().anyMatch(option -> option.equals(name) || option.startsWith(name + "."));
+    return DEFAULTS.containsKey(name) || isGroup(name);
+  }
+
+  /** Returns whether a name is that of an object of options. */
+  static boolean isGroup(String name) {
+    return DEFAULTS.keySet().stream().anyMatch(option -> option.startsWith(name + "."));
   }
 
   private static boolean isUnknownVariable(String key, Object value) {

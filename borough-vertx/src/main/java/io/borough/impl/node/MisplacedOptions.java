@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 /** Finds the keys of a configuration that the node does not read, although they are named as its own. Thread: any. */
 final class MisplacedOptions {
   private static final String SECTION = ApplicationConfig.SECTION + ".";
+  private static final String SECURITY = "security.";
   private static final int MAX_DEPTH = 8;
 
   private final Set<String> options;
@@ -31,7 +32,7 @@ final class MisplacedOptions {
 
     /** Returns whether the key is within an object that is no group of options, such as {@code bus}. */
     boolean isInOtherObject() {
-      return path.contains(".") && !ApplicationConfig.isOption(path.substring(0, path.indexOf('.')));
+      return path.contains(".") && !ApplicationConfig.isGroup(path.substring(0, path.indexOf('.')));
     }
 
     String advice() {
@@ -97,16 +98,22 @@ final class MisplacedOptions {
   }
 
   /**
-   * Returns the options that a key may stand for. Its last name is enough at the top, in a group such as {@code raft},
-   * and in an object {@code borough} elsewhere. In other objects it is not, or {@code db.port} would be named.
+   * Returns the options that a key may stand for. Its last name is enough at the top and in an object {@code borough}
+   * elsewhere, and for the options of {@code security} also in another group. Otherwise it is not, or {@code db.port}
+   * and {@code storage.zone} would be named.
    */
   private List<String> placesOf(String path) {
     List<String> whole = options.stream()
         .filter(option -> path.equals(option) || option.contains(".") && path.endsWith("." + option)).toList();
     int dot = path.lastIndexOf('.');
-    boolean nameIsEnough = dot < 0 || ApplicationConfig.isOption(path.substring(0, path.indexOf('.')))
-        || path.substring(0, dot).matches("(?i)(.*\\.)?" + ApplicationConfig.SECTION);
-    return !whole.isEmpty() || !nameIsEnough ? whole : named(path.substring(dot + 1));
+    String name = path.substring(dot + 1);
+    if (!whole.isEmpty()) {
+      return whole;
+    } else if (dot < 0 || path.substring(0, dot).matches("(?i)(.*\\.)?" + ApplicationConfig.SECTION)) {
+      return named(name);
+    }
+    boolean isInGroup = ApplicationConfig.isGroup(path.substring(0, path.indexOf('.')));
+    return isInGroup && options.contains(SECURITY + name) ? List.of(SECURITY + name) : List.of();
   }
 
   private List<String> named(String name) {

@@ -46,6 +46,39 @@ class ApplicationConfigTest {
   }
 
   @Test
+  void anObjectOfTheApplicationMayBeNamedAsAnOptionOrAsAGroup() {
+    assertThat(read("{'borough': {'dataDir': 'd'}, 'tracing': {'transport': 'grpc'}, 'security': {'role': 'admin'},"
+        + " 'storage': {'zone': 'eu', 'dataDir': '/uploads'}}").toJson())
+        .isEqualTo(new BoroughOptions().setDataDir("d").toJson());
+  }
+
+  @Test
+  void theKeysOfAPropertiesFileNeedNoObjectButASystemPropertyAloneDoes() {
+    assertThat(read("{'borough.dataDir': 'd', 'borough.port': 7001, 'http.port': 1}").toJson())
+        .isEqualTo(new BoroughOptions().setDataDir("d").setPort(7001).toJson());
+    System.setProperty("borough.zone", "a");
+    try {
+      assertThatThrownBy(() -> read("{'borough.zone': 'a'}")).hasMessageContaining("has no object");
+    } finally {
+      System.clearProperty("borough.zone");
+    }
+  }
+
+  @Test
+  void optionsOfAConstructorMustHaveTheProtectionThatTheProcessWasGiven() {
+    BoroughOptions options = new BoroughOptions();
+    System.setProperty("borough.security.jwtAudience", "shop");
+    try {
+      assertThatThrownBy(() -> ApplicationConfig.requireAgreement(options, JsonObject.of()))
+          .hasMessageContaining("borough.security.jwtAudience: is set");
+      options.getSecurity().setJwtAudience("shop");
+      ApplicationConfig.requireAgreement(options, JsonObject.of());
+    } finally {
+      System.clearProperty("borough.security.jwtAudience");
+    }
+  }
+
+  @Test
   void theVariablesOfKubernetesAndOfCommandsChangeNothing() {
     assertThat(read("{'borough': {}, 'BOROUGH_SERVICE_HOST': 'a', 'BOROUGH_NODES_PORT': 'tcp://a:1',"
         + " 'BOROUGH_PORT_8080_TCP_PORT': 8080, 'BOROUGH_URL': 'a', 'BOROUGH_TOKEN': 'a', 'BOROUGH_BUS_PORT': '',"
@@ -100,10 +133,10 @@ class ApplicationConfigTest {
       "{'PATH': '/bin', 'http.port': 1} | into its object",
       "{} | has no object",
       "{'BOROUGH_PORT': 1, 'PATH': '/bin'} | has no object",
-      "{'borugh': {'dataDir': 'a'}, 'borough.port': 1} | has no object",
+      "{'borugh': {'dataDir': 'a'}, 'BOROUGH_PORT': 1} | has no object",
       "{'borough': {}, 'security': {'httpToken': 's3cret'}} | move it to borough.security.httpToken",
       "{'borough': {'shards': 1}, 'shards': 2} | move it to borough.shards",
-      "{'borough': {}, 'raft': {'shards': 2}} | move it to borough.shards",
+      "{'borough': {}, 'raft': {'httpToken': 's3cret'}} | move it to borough.security.httpToken",
       "{'borough': {}, 'web': {'security': {'tokensPath': 'a'}}} | move it to borough.security.tokensPath",
       "{'borough': {}, 'web': {'borough': {'dataDir': 'a'}}} | move it to borough.dataDir",
       "{'borough': {}, 'Borough': {'dataDir': 'a'}} | move it to borough.dataDir",

@@ -19,12 +19,15 @@ final class StrayOptions {
   private static final String OF_OTHERS =
       "\\w+_(SERVICE_\\w+|PORT_[0-9]+_\\w+)|BOROUGH_(URL|CA|CERT|KEY|TIMEOUT_MS|DEBUG)";
 
+  /** The system properties that Borough and its test kit read themselves, and what most applications have. */
+  private static final Set<String> NO_SLIPS = Set.of("borough.quietLibraries", "borough.raft.sharedStreams",
+      "borough.strictInvariants", "borough.schema", "borough.test.seed", "host", "port");
+
   private final Set<String> options = new HashSet<>();
   private final Set<String> withoutGroup = new HashSet<>();
 
   private StrayOptions() {
     new BoroughOptions().toJson().forEach(option -> add(option.getKey(), option.getValue()));
-    options.add(plain("quietLibraries")); // a system property that the node reads itself
   }
 
   /** Throws an {@link IllegalArgumentException} that names the first slip, and not its value. */
@@ -35,7 +38,8 @@ final class StrayOptions {
         boolean isVariable = source.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
         for (String name : named.getPropertyNames()) {
           String value = String.valueOf(named.getProperty(name));
-          if (!isVariable || !name.matches(OF_OTHERS) && !value.startsWith("tcp://")) {
+          boolean isOfOthers = isVariable && (name.matches(OF_OTHERS) || value.startsWith("tcp://"));
+          if (!isOfOthers && !NO_SLIPS.contains(name)) {
             stray.check(name, () -> environment.resolvePlaceholders(value), isVariable);
           }
         }

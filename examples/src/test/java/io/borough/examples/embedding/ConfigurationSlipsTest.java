@@ -51,6 +51,13 @@ class ConfigurationSlipsTest {
         .contains("borough.security: is given twice").doesNotContain("s3cret");
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', is empty", "s3cret, is set"})
+  void aTokensVariableThatTheLauncherDoesNotPassOnEndsTheStart(String token, String words) throws IOException {
+    assertThat(refusal(LIBRARY, "{'borough': {'dataDir': 'data', 'httpPort': 0}}", Map.of("BOROUGH_HTTP_TOKEN", token)))
+        .contains("BOROUGH_HTTP_TOKEN: " + words).doesNotContain("s3cret");
+  }
+
   @Test
   void aMisspeltSystemPropertyEndsTheStart() throws IOException {
     assertThat(refusal(STARTER, "{'borough': {'dataDir': 'data'}}",

@@ -75,7 +75,7 @@ class SpringExampleTest {
     stop();
     assertThat(folder.resolve("data")).isNotEmptyDirectory();
 
-    start("--counter.max-amount=2000");
+    start("--counter.max-amount=2000", "--port=8080", "--host=shop"); // the last two are the application's
     awaitReady();
     assertThat(http.send("GET", "/counters/visits", null).body()).isEqualTo("{\"count\":5}");
     assertThat(http.send("POST", "/counters/visits?amount=1001", null).body()).isEqualTo("{\"count\":1006}");
@@ -142,7 +142,8 @@ class SpringExampleTest {
     int port = new FreePorts(InetAddress.getLoopbackAddress()).choose("port", 0, 0);
     http = new HttpApi("http://127.0.0.1:" + port);
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1", "-Dborough.quietLibraries=true", "-jar", jar.toString(), "--server.port=" + port,
+        "-XX:TieredStopAtLevel=1", "-Dborough.quietLibraries=true", "-Dborough.test.seed=1", "-jar", jar.toString(),
+        "--server.port=" + port,
         "--logging.level.org.springframework.context.support.DefaultLifecycleProcessor=debug"));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true)
