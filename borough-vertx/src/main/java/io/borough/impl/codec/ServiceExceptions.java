@@ -2,6 +2,7 @@ package io.borough.impl.codec;
 
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
+import io.borough.impl.log.HiddenCauses;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.MessageCodec;
 import io.vertx.core.eventbus.ReplyException;
@@ -39,10 +40,14 @@ public final class ServiceExceptions {
     return type;
   }
 
-  /** Returns a {@code ServiceException} with the message of a cause, or the cause if a class loader lacks the class. */
+  /**
+   * Returns a {@code ServiceException} for a cause, or the cause if a class loader lacks the class. A bridge may send
+   * it to a page, so it has an id of the log in place of the text of any other exception.
+   */
   public static Throwable wrap(int code, Throwable cause, ClassLoader loader) {
     try {
-      Throwable wrapped = create(loader, code, cause.getMessage(), new JsonObject());
+      String message = includes(cause) ? cause.getMessage() : HiddenCauses.hide(cause.toString());
+      Throwable wrapped = create(loader, code, message, new JsonObject());
       wrapped.setStackTrace(cause.getStackTrace());
       return wrapped;
     } catch (ReflectiveOperationException e) {
@@ -75,12 +80,8 @@ public final class ServiceExceptions {
     }
   }
 
-  /**
-   * Returns the exception that a refusal carries, or null for any other failure.
-   *
-   * @param whole whether its receiver can read a {@code ServiceException}; otherwise it gets the code and the message
-   */
-  public static ReplyException ofRefusal(BoroughException failure, EventBus bus, boolean whole) {
+  /** Returns the exception that a refusal carries, or null for any other failure. */
+  public static ReplyException ofRefusal(BoroughException failure, EventBus bus) {
     if (!(failure instanceof HandlerException refusal) || !refusal.reason().equals(REASON)) {
       return null;
     }
@@ -88,7 +89,7 @@ public final class ServiceExceptions {
     int code = body.getInteger("failureCode");
     ReplyException plain = new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code, body.getString("message"));
     try {
-      return !whole ? plain : withCodec(bus,
+      return withCodec(bus,
           create(ReplyException.class.getClassLoader(), code, plain.getMessage(), body.getJsonObject("debugInfo")));
     } catch (ReflectiveOperationException e) { // the address's process lacks the library
       return plain;

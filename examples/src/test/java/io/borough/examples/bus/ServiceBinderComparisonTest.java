@@ -108,10 +108,13 @@ class ServiceBinderComparisonTest {
   }
 
   @Test
-  void failuresArriveAsByServiceBinder() {
+  void failuresArriveAsByServiceBinderButWithoutTheTextOfAForeignException() {
     serve("Echo");
-    assertSameAnswers("Echo", "proxies", List.of(new Call("refuse", 404), new Call("refuse", -3),
-        new Call("fail", "sold out"), new Call("fail", (Object) null), new Call("raise", "broken")));
+    assertSameAnswers("Echo", "proxies", List.of(new Call("refuse", 404), new Call("refuse", -3)));
+    String hidden = " the server's log has the cause under the id \\w+ with \\{}";
+    assertThat(answer(proxy("Echo", "proxies"), new Call("fail", "password=hunter2"))).matches("-1" + hidden);
+    assertThat(answer(proxy("Echo", "proxies"), new Call("fail", (Object) null))).matches("-1" + hidden);
+    assertThat(answer(proxy("Echo", "proxies"), new Call("raise", "password=hunter2"))).matches("500" + hidden);
   }
 
   @Test

@@ -226,7 +226,7 @@ final class Endpoint implements SharedConsumers.Receiver {
   private void answer(Message<?> request, AsyncResult<Payload> outcome) {
     if (outcome.failed()) {
       BoroughException failure = Failures.of(outcome.cause());
-      replies.fail(request, failure, dialect.ownFailure(request, failure));
+      replies.fail(request, failure, dialect.ownFailure(failure));
       return;
     }
     try {

@@ -5,7 +5,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.codec.ServiceExceptions;
-import io.borough.impl.log.HiddenCauses;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.options.BusOptions;
@@ -83,12 +82,7 @@ record ExposedDialect(BusHost host, EventBus bus, String pattern, BusOptions set
   }
 
   /** Returns what a service has failed with, if the sender gets that in the place of the status and JSON; or null. */
-  ReplyException ownFailure(Message<?> message, BoroughException failure) {
-    if (message.headers().contains(BridgeTickets.HEADER)
-        && ServiceExceptions.ofRefusal(failure, bus, false) instanceof ReplyException own) {
-      // A generated handler makes one from any exception, whose text is not for a page.
-      return new ReplyException(own.failureType(), own.failureCode(), HiddenCauses.hide(own.toString()));
-    }
-    return ServiceExceptions.ofRefusal(failure, bus, true);
+  ReplyException ownFailure(BoroughException failure) {
+    return ServiceExceptions.ofRefusal(failure, bus);
   }
 }
