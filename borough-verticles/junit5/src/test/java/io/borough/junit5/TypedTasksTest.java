@@ -306,6 +306,7 @@ class TypedTasksTest {
         turn -> turn.ask(Desk.class, "till/other", Desk::log).onFailure(Desk.class, Desk::log),
         turn -> turn.send("elsewhere", Payload.of("x")).onRefusal(Desk.class, Desk::log),
         turn -> turn.send("elsewhere", Payload.of("x")).onRefusal(named),
+        turn -> turn.send("elsewhere", named).onRefusal(named), // another service's method of that name
         turn -> turn.ask("till/other", named, named))
         .forEach(steps -> assertThatThrownBy(() -> begin(borough, "till/open", steps))
             .hasMessageContainingAll("log", "mark it @Internal"));

@@ -58,6 +58,11 @@ public record SendRules(int maxOutbox, int maxTasks, UnaryOperator<String> store
     checkMethod(partition, payload.headers().get(ServiceActor.METHOD));
   }
 
+  /** Returns whether this node has the same service for two partitions, or none for both. */
+  boolean haveOneService(String partition, String other) {
+    return services.apply(partition) == services.apply(other);
+  }
+
   /** Throws unless the partition's service has a method that no request can call. */
   void checkCallback(String partition, String method) {
     checkMethod(partition, method);

@@ -209,7 +209,7 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
   @Override
   public Turn ask(String receiver, Payload payload, Payload onAnswer) {
     TurnOutbox.Message message = post(Duration.ZERO, receiver, payload);
-    message.onRefusal(onAnswer);
+    message.callBack(onAnswer, false);
     message.ask();
     return this;
   }

@@ -104,6 +104,11 @@ public final class TurnOutbox {
 
     @Override
     public void onRefusal(Payload undo) {
+      callBack(undo, true);
+    }
+
+    /** Sets the payload of the turn that gets the message back. Only an undo may call the message's own method. */
+    void callBack(Payload undo, boolean isUndo) {
       turn.use(() -> {
         Payload stored = undo == null ? null : carried.apply(undo);
         if (onRefusal != null) {
@@ -111,10 +116,11 @@ public final class TurnOutbox {
         }
         onRefusal = StoredMessage.encode(stored);
         String method = undo.headers().get(ServiceActor.METHOD);
-        if (method().equals(method)) { // whoever may call the message's method gains nothing by its undo
-          turn.local.rules().checkMethod(turn.partition(), undo);
+        SendRules rules = turn.local.rules();
+        if (isUndo && method().equals(method) && rules.haveOneService(turn.partition(), receiver)) {
+          rules.checkMethod(turn.partition(), undo); // whoever may call the message's method gains nothing by its undo
         } else {
-          turn.local.rules().checkCallback(turn.partition(), method);
+          rules.checkCallback(turn.partition(), method);
         }
         return turn.count(onRefusal.heldBytes());
       });
