@@ -1,6 +1,6 @@
 package io.borough.verticles.actor.version;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.core.ObjectCodec;
 import io.borough.Borough;
 import io.borough.Migration;
 import io.borough.Partition;
@@ -38,7 +38,7 @@ final class ActionMemory {
   private static final int MAX_DEPTH = 2; // further away lie the clients and pools that other calls change too
   private static final int MAX_ELEMENTS = 100;
   private static final List<Class<?>> NO_MEMORY = List.of(Value.class, Table.class, Migration.class, ReadTurn.class,
-      Borough.class, Partition.class, Vertx.class, Future.class, Proxy.class, Codec.class, ObjectMapper.class);
+      Borough.class, Partition.class, Vertx.class, Future.class, Proxy.class, Codec.class, ObjectCodec.class);
   private static final List<Class<?>> BASES = List.of(Object.class, PartitionActor.class, ServiceActor.class);
 
   private final List<?> holders;
