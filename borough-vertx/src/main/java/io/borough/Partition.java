@@ -31,9 +31,9 @@ import java.util.function.Function;
  *
  * Reads and writes of one partition are linearizable, except for reads with {@link
  * io.borough.options.Consistency#LOCAL}: each appears to happen at one moment between its call and its completion. Two
- * calls that overlap in time may happen in either order, except that the writes which one context begins keep their
- * order unless a fault or a move intervenes. For an order that holds even then, wait for the first write, or put both
- * in a {@link #batch()}.
+ * calls that overlap in time may happen in either order, except that the writes which one context or thread begins
+ * keep their order unless a fault or a move intervenes. For an order that holds even then, wait for the first write, or
+ * put both in a {@link #batch()}.
  *
  * <h2>Completion and failure</h2>
  *

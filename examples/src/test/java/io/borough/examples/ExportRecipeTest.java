@@ -28,7 +28,7 @@ class ExportRecipeTest {
     String path = folder.resolve("ada.jsonl").toString();
 
     // snippet: export-to-file
-    Future<ExportInfo> exported = files.open(path, new OpenOptions().setTruncateExisting(true))
+    Future<ExportInfo> exported = files.open(path, new OpenOptions().setCreateNew(true))
         .compose(file -> borough.partition("cart/ada").exportTo(file) // closes the file when it succeeds
             .onFailure(cause -> file.close()));
     // end

@@ -26,8 +26,8 @@ public final class SeatApplication {
   /** Returns the application's routes. */
   public static Router router(Vertx vertx, Borough borough, AuthenticationHandler login) {
     Router router = Router.router(vertx);
-    router.route().failureHandler(BoroughWeb.failureHandler());
     // snippet: identity-routes
+    router.route().failureHandler(BoroughWeb.failureHandler());
     router.route().handler(BodyHandler.create(false)).handler(login);
     router.post("/seats/:id/hold").respond(routing ->
         borough.service(Seat.class, "seat/" + routing.pathParam("id"), BoroughWeb.requestOptions(routing)).hold());

@@ -41,9 +41,11 @@ final class CallLines {
     void proceed();
   }
 
-  private record Key(Context context, long point) {
-    Key {
-      context = Contexts.original(context);
+  /** Vert.x makes a new context for each call of a thread that has none, always on the same event loop. */
+  private record Key(Object caller, long point) {
+    Key(Context context, long point) {
+      this(context.deploymentID() == null && context.isEventLoopContext() ? (Object) Contexts.eventLoop(context)
+          : Contexts.original(context), point);
     }
   }
 
