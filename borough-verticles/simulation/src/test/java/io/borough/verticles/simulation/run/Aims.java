@@ -104,6 +104,7 @@ final class Aims {
       entry("an interleaved snapshot continues within an arc", HELD_BUILD),
       entry("an upload has several parts in flight",
           List.of("workload Downloads", "limit the chunks of a blob's part")),
+      entry("fault OUTAGE", List.of(ERASURES, "fault OUTAGE")), // it crashes only a node that erases
       entry("one run of a periodic timer makes up for several", List.of("workload Timers", "fault OUTAGE")),
       entry("the backup of the log begins anew", List.of(BACKUPS, "workload Histories", "a gap in the log")));
 
@@ -111,7 +112,7 @@ final class Aims {
 
   /** Returns the next seed that has what a name of {@link Reach} needs. Any seed suits a probe without needs. */
   static long seedAfter(long former, String name) {
-    List<String> needs = name.matches("(workload|fault) \\w+") ? List.of(name) : NEEDS.getOrDefault(name, List.of());
+    List<String> needs = NEEDS.getOrDefault(name, name.matches("(workload|fault) \\w+") ? List.of(name) : List.of());
     return LongStream.range(former + 1, former + MAX_CANDIDATES).filter(seed -> suits(new Choices(seed), needs))
         .findFirst().orElseThrow(() -> new AssertionError("no seed has " + needs));
   }
