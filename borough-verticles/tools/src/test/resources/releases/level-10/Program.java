@@ -219,6 +219,11 @@ public final class Program {
     require(() -> await(partition.timers(null, 10)).stream().anyMatch(timer -> timer.failures() > 0));
   }
 
+  /** Reads a view that no node keeps, and that may therefore be old. */
+  private static View unkept(Borough borough, String name) throws TimeoutException {
+    return await(borough.view(name).dated(Future::succeededFuture)).value();
+  }
+
   /** Declares a view that no node declares when the data is read, so that its rows cannot be built again. */
   private static View declareSlots(Borough borough) {
     return borough.view("slots", 1, "desk/*", ViewFunction.ofTable("slots", Slot.class, String.class,
@@ -350,7 +355,7 @@ public final class Program {
   }
 
   private static void readViews(Borough borough, BiConsumer<String, String> report) throws Exception {
-    ViewPage slots = await(borough.view("slots").list(new ScanOptions(), saved(borough, "view")));
+    ViewPage slots = await(unkept(borough, "slots").list(new ScanOptions(), saved(borough, "view")));
     report.accept("view slots", "after the cursor: " + slots.rows().stream().map(row -> row.keyAs(Slot.class) + " = "
         + row.valueAs(String.class) + " from " + row.partition() + " " + shown(row.sourceKey())).toList());
     View byStatus = borough.view("by-status");

@@ -551,6 +551,11 @@ public final class Program {
         .withTotals(SaleKey.class, Sale.class, Map.of("cents", Sale::cents)));
   }
 
+  /** Reads a view that no node keeps, and that may therefore be old. */
+  private static View unkept(Borough borough, String name) throws TimeoutException {
+    return await(borough.view(name).dated(Future::succeededFuture)).value();
+  }
+
   /** Declares a view that no node declares when the data is read, so that its rows cannot be built again. */
   private static View declareSlots(Borough borough) {
     return borough.view("slots", 1, "desk/*", ViewFunction.ofTable("slots", Slot.class, String.class,
@@ -700,7 +705,7 @@ public final class Program {
       report.accept(name, "(" + await(shop.notes()).size() + " notes)");
       await(borough.partition(name).timers(null, 10)).forEach(timer -> report.accept(name, "timer " + shown(timer)));
     }
-    View sales = borough.view("sales");
+    View sales = unkept(borough, "sales");
     report.accept("view sales", "stored: " + await(sales.totals(List.of("coffee"))).sums());
     await(borough.run(Shop.class, "shop/logged", shop -> shop.sell("milk", -7)));
     await(declareSales(borough).awaitCurrent(MINUTE));
@@ -859,7 +864,7 @@ public final class Program {
     }
     ViewInfo view = await(borough.views()).stream().filter(each -> each.name().equals("balances")).findAny().get();
     report.accept("view balances", "skipped " + view.skipped() + ", the last in " + view.lastSkipped().partition());
-    report.accept("view balances", await(borough.view("balances").list(new ScanOptions())).rows().stream()
+    report.accept("view balances", await(unkept(borough, "balances").list(new ScanOptions())).rows().stream()
         .map(row -> row.keyAs(String.class) + " = " + row.valueAs(Balance.class)).toList().toString());
     report.accept("another type without a version",
         outcome(borough.deployService("till/*", Wallet.class, SecondWallet::new, new ActorOptions())));
@@ -894,7 +899,7 @@ public final class Program {
   }
 
   private static void readViews(Borough borough, BiConsumer<String, String> report) throws Exception {
-    ViewPage slots = await(borough.view("slots").list(new ScanOptions(), saved(borough, "view")));
+    ViewPage slots = await(unkept(borough, "slots").list(new ScanOptions(), saved(borough, "view")));
     report.accept("view slots", "after the cursor: " + slots.rows().stream().map(row -> row.keyAs(Slot.class) + " = "
         + row.valueAs(String.class) + " from " + row.partition() + " " + shown(row.sourceKey())).toList());
     View byStatus = borough.view("by-status");
@@ -980,7 +985,7 @@ public final class Program {
       report.accept(name + "Cursor", saved(borough, name));
     }
     report.accept("groupCursor",
-        await(borough.view("sales").groups(List.of("coffee"), new ScanOptions().setLimit(1), null)).cursor());
+        await(unkept(borough, "sales").groups(List.of("coffee"), new ScanOptions().setLimit(1), null)).cursor());
     report.accept("outboxCursor", await(borough.partition("desk/flushed").outbox(null, 1)).get(0).cursor());
     for (String name : List.of("flushed", "logged")) {
       List<DeadLetter> letters = await(borough.partition("desk/" + name).deadLetters(0, 10));
