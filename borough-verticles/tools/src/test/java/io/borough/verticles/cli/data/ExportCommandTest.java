@@ -106,7 +106,8 @@ class ExportCommandTest {
     assertThat(new JsonObject(piped.out()).getString("partition")).isEqualTo("cart/ada");
     assertThat(command().run("get", "cart/bob", "a").out()).isEqualTo("grün");
     assertThat(command().run("import", "p", folder.resolve("none").toString()).err()).contains("none: no such file");
-    assertThat(command().run("export", "p", folder.resolve("no/such").toString()).err()).contains("cannot write");
+    assertThat(command().run("export", "cart/ada", folder.resolve("no/such").toString()).err())
+        .contains("cannot write");
     assertThat(command().run("import", "p").err()).contains("the export is empty");
   }
 
