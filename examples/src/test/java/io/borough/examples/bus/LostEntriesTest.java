@@ -34,8 +34,8 @@ class LostEntriesTest {
       answer(ofNode, "plain.node", "node");
       answer(ofClient, "plain.client", "client");
       int port = new FreePorts("127.0.0.1").choose("port", 0, 0);
-      Borough node = Borough.create(ofNode,
-          new BoroughOptions().setTransport(Transport.SOCKETS).setDataDir(folder.toString()).setPort(port));
+      Borough node = Borough.create(ofNode, new BoroughOptions().setTransport(Transport.SOCKETS)
+          .setDataDir(folder.toString()).setPort(port).setBase(List.of("127.0.0.1:" + port)));
       node.start().await();
       node.deploy(CounterVerticle::new, new DeploymentOptions()).await();
       Borough client = Borough.create(ofClient, new BoroughOptions().setTransport(Transport.SOCKETS)
