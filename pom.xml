@@ -59,6 +59,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <!-- Not Jackson 3: users' codecs and Vert.x's DatabindCodec are written for Jackson 2. -->
     <jackson.version>2.23.1</jackson.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.18.1</micrometer.version>
     <!-- Members of different minor versions do not join, so a new one needs a stop of all nodes on the event bus. -->
     <hazelcast.version>5.7.0</hazelcast.version>
@@ -231,6 +232,11 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.jspecify</groupId>
+        <artifactId>jspecify</artifactId>
+        <version>${jspecify.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>

@@ -93,7 +93,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <!-- The console's charts: two files, which the gateway serves. -->
     <dependency>

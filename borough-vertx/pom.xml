@@ -28,6 +28,10 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-hazelcast</artifactId>
       <scope>test</scope>
@@ -107,6 +111,7 @@
                     <include>io.vertx:vertx-core-logging</include>
                     <include>io.netty:*</include>
                     <include>com.fasterxml.jackson.core:jackson-core</include>
+                    <include>org.jspecify:jspecify</include>
                   </includes>
                 </bannedDependencies>
               </rules>

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.DefaultSerializerProvider;
 import com.fasterxml.jackson.databind.ser.SerializerFactory;
 import io.vertx.core.json.jackson.DatabindCodec;
+import java.util.function.Supplier;
 
 /**
  * Derives Borough's mapper from that of Vert.x, which belongs to the application and is never changed. The derived
@@ -19,7 +20,9 @@ import io.vertx.core.json.jackson.DatabindCodec;
  * <p>Thread: any.
  */
 public final class JsonMappers {
+  private static final ScopedValue<Boolean> AS_RELEASE_14 = ScopedValue.newInstance();
   private static volatile Derived latest;
+  private static volatile Derived latestOfRelease14;
 
   /** A mapper with the parts of its source that Jackson replaces when a module is registered or a setting changes. */
   private record Derived(SerializationConfig writing, DeserializationConfig reading, SerializerFactory serializers,
@@ -34,14 +37,34 @@ public final class JsonMappers {
 
   /** Returns the mapper for the present settings of Vert.x's. */
   public static ObjectMapper current() {
-    ObjectMapper source = DatabindCodec.mapper();
-    Derived derived = latest;
-    if (derived == null || !derived.isOf(source)) {
-      derived = new Derived(source.getSerializationConfig(), source.getDeserializationConfig(),
-          source.getSerializerFactory(), source.getDeserializationContext(), derive(source));
+    if (isAsRelease14()) {
+      Derived derived = updated(latestOfRelease14);
+      latestOfRelease14 = derived;
+      return derived.mapper();
+    }
+    Derived known = latest;
+    Derived derived = updated(known);
+    if (derived != known) {
       latest = derived;
     }
     return derived.mapper();
+  }
+
+  private static Derived updated(Derived known) {
+    ObjectMapper source = DatabindCodec.mapper();
+    return known != null && known.isOf(source) ? known
+        : new Derived(source.getSerializationConfig(), source.getDeserializationConfig(),
+            source.getSerializerFactory(), source.getDeserializationContext(), derive(source));
+  }
+
+  /** Makes an encoding with the bytes of release 14, which stored digests and fingerprints of requests may have. */
+  public static <T> T asRelease14(Supplier<T> encoding) {
+    return ScopedValue.where(AS_RELEASE_14, true).call(encoding::get);
+  }
+
+  /** Returns whether the caller runs within {@link #asRelease14}. */
+  public static boolean isAsRelease14() {
+    return AS_RELEASE_14.isBound();
   }
 
   /**
