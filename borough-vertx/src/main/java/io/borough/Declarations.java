@@ -75,6 +75,15 @@ final class Declarations {
     }
   }
 
+  /** Refuses a codec, which may be null, whose class JSON does not keep. */
+  static void requireKept(String name, Codec<?> codec) {
+    try {
+      StateCodecs.checkDeclared(codec);
+    } catch (IllegalArgumentException e) {
+      throw undeclarable(name, e);
+    }
+  }
+
   /** Returns the codec of keys of a class; null for null. */
   static <K> Codec<K> keysOf(String name, Class<K> type) {
     return codecOf(name, type, Codec::ordered);
@@ -89,8 +98,12 @@ final class Declarations {
     try {
       return type == null ? null : codecs.apply(type);
     } catch (IllegalArgumentException e) {
-      throw Declaration.invalid(name + " cannot be declared: " + Failures.messageOf(e), e);
+      throw undeclarable(name, e);
     }
+  }
+
+  private static RuntimeException undeclarable(String name, IllegalArgumentException cause) {
+    return Declaration.invalid(name + " cannot be declared: " + Failures.messageOf(cause), cause);
   }
 
   /** Refuses further declarations. */

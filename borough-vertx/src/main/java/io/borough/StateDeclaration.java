@@ -20,6 +20,8 @@ public abstract sealed class StateDeclaration<K, V> permits ValueDeclaration, Ta
     String kind = keys == null ? "value" : "table";
     this.key = Declarations.keyOf(kind, name, keys == null ? "" : "/");
     Declarations.requireCodec(name, values);
+    Declarations.requireKept(name, keys);
+    Declarations.requireKept(name, values);
     this.name = name;
     this.description = Declarations.describe(kind, name);
     this.keys = keys;

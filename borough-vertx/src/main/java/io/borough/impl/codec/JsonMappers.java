@@ -93,6 +93,7 @@ public final class JsonMappers {
     ApplicationModules application = new ApplicationModules(source);
     StrictScalars.addTo(module, application);
     TimeTypes.addTo(module, application);
-    return mapper.registerModule(module).registerModule(new OptionalTypes(application));
+    return mapper.registerModule(module).registerModule(new OptionalTypes(application))
+        .registerModule(new HelperGetters());
   }
 }

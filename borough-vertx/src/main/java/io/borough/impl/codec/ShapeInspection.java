@@ -84,12 +84,14 @@ final class ShapeInspection {
   private boolean hasPlainSettings() {
     for (BeanDeserializerModifier modifier
         : ((BasicDeserializerFactory) context.getFactory()).getFactoryConfig().deserializerModifiers()) {
-      if (!(modifier instanceof StrictScalars) && !isIn(modifier, "com.fasterxml.jackson.datatype.jsr310")) {
+      if (!isIn(modifier, StrictScalars.class.getPackageName())
+          && !isIn(modifier, "com.fasterxml.jackson.datatype.jsr310")) {
         return false;
       }
     }
-    return config.getAnnotationIntrospector().allIntrospectors().stream().map(Object::getClass).toList()
-        .equals(List.of(StoredForms.class, JacksonAnnotationIntrospector.class))
+    return config.getAnnotationIntrospector().allIntrospectors().stream()
+        .filter(each -> !isIn(each, StoredForms.class.getPackageName())).map(Object::getClass).toList()
+        .equals(List.of(JacksonAnnotationIntrospector.class))
         && config.getProblemHandlers() == null && config.getActiveView() == null && !config.useRootWrapping()
         && !config.isEnabled(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
   }

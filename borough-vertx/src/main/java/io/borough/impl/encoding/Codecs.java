@@ -1,6 +1,7 @@
 package io.borough.impl.encoding;
 
 import io.borough.codec.Codec;
+import io.borough.impl.exact.ExactValues;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.EncodeException;
@@ -34,10 +35,9 @@ public final class Codecs {
   public static <T> Codec<T> jackson(Class<T> type) {
     Objects.requireNonNull(type, "type");
     JsonValues.requireDatabind(type);
-    ReadBack readBack = ReadBack.of(type);
     return json(type, value -> {
       Buffer text = JacksonObjects.toStored(value);
-      readBack.check(value, text.length(), () -> JacksonObjects.fromStored(text, type));
+      ExactValues.of(type).require(value, () -> JacksonObjects.fromStored(text, type));
       return text;
     }, bytes -> JacksonObjects.fromStored(bytes, type));
   }

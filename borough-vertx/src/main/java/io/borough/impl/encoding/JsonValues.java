@@ -2,6 +2,8 @@ package io.borough.impl.encoding;
 
 import io.borough.codec.Codec;
 import io.borough.impl.codec.DataObjects;
+import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.exact.ExactValues;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
@@ -83,8 +85,12 @@ public final class JsonValues {
       return write(DataObjects.toJson(value, type), Object.class, sorted);
     }
     byte[] json = JacksonObjects.toSent(value, type, sorted);
-    if (!JacksonObjects.isUntyped(type)) {
-      ReadBack.of(type).checkSent(value, json.length, () -> JacksonObjects.decode(Buffer.buffer(json), type));
+    if (JsonMappers.isAsRelease14()) {
+      return json; // it is only compared
+    } else if (JacksonObjects.isUntyped(type)) {
+      ExactValues.requireParts(value, false);
+    } else {
+      ExactValues.of(type).requireIfReadable(value, () -> JacksonObjects.decode(Buffer.buffer(json), type));
     }
     return json;
   }
@@ -198,16 +204,20 @@ public final class JsonValues {
   }
 
   /**
-   * Checks that Jackson can read values of a type.
+   * Checks that Jackson can read values of a type, and that none of its classes loses a field.
    *
    * @param type perhaps generic
    * @param written whether Jackson also writes the values, and must read what it writes
-   * @return whether the type has values that name their class, of which some may be unreadable all the same
-   * @throws IllegalArgumentException with the class within the type that cannot be read, and the reason
+   * @throws IllegalArgumentException with the class or field within the type, and the remedy
    */
-  public static boolean requireReadable(Type type, boolean written) {
+  public static void requireKept(Type type, boolean written) {
     requireDatabind(type);
-    return ReadableTypes.check(type, written);
+    ExactValues.requireType(type, written);
+  }
+
+  /** Returns whether a type is sent as the JSON that its data objects give themselves. */
+  public static boolean hasOwnJson(Type type) {
+    return OwnJson.isUsedFor(type);
   }
 
   /** Throws unless objects can be JSON here: {@link JacksonObjects} must not be touched then. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.util.LRUMap;
 import io.borough.impl.codec.DataObjects;
 import io.borough.impl.codec.Elements;
 import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.exact.ReadableTypes;
 import java.lang.reflect.Type;
 
 /**
@@ -28,18 +29,9 @@ final class OwnJson {
     Question question = new Question(JsonMappers.current(), Elements.classOf(type), DataObjects.isTextResult(type));
     Boolean answer = ANSWERS.get(question);
     if (answer == null) {
-      answer = !isReadable(question);
+      answer = !ReadableTypes.isReadable(question.type, question.written);
       ANSWERS.put(question, answer);
     }
     return answer;
-  }
-
-  private static boolean isReadable(Question question) {
-    try {
-      ReadableTypes.check(question.type, question.written);
-      return true;
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.borough.impl.encoding;
 
 import io.borough.codec.Codec;
+import io.borough.impl.exact.ExactValues;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
 import java.util.Map;
@@ -61,7 +62,7 @@ public final class StateCodecs {
     }
     return Codecs.json(type, value -> {
       Buffer text = JacksonObjects.toStored(value);
-      ReadBack.checkElements(value);
+      ExactValues.requireParts(value, true);
       return text;
     }, text -> JacksonObjects.fromStored(text, type));
   }
@@ -106,11 +107,26 @@ public final class StateCodecs {
     return new StateJson<>(type, value -> Buffer.buffer(JacksonObjects.toSent(value, type, false)));
   }
 
+  /** Continues a sentence about a type that {@link JsonValues#requireKept} has refused. */
+  public static String problemOf(RuntimeException refusal) {
+    return (ExactValues.isOfChange(refusal) ? "would be changed by JSON: " : "cannot be read from JSON: ")
+        + refusal.getMessage();
+  }
+
+  /** Checks the class of a declaration's {@link Codec#of(Class)}, which elsewhere may be meant only for reading. */
+  public static void checkDeclared(Codec<?> codec) {
+    if (codec instanceof Codecs.Typed<?> typed && !(codec instanceof StateJson<?>) && codec != Codecs.JSON
+        && codec != Codecs.JSON_ARRAY && ContentTypes.JSON.equals(codec.contentType())) {
+      ExactValues.of(typed.type()).requireClass();
+    }
+  }
+
   private static boolean check(Type type) {
     try {
-      return JsonValues.requireReadable(type, true);
+      JsonValues.requireKept(type, true);
+      return true;
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(type.getTypeName() + " cannot be read from JSON: " + e.getMessage(), e);
+      throw new IllegalArgumentException(type.getTypeName() + " " + problemOf(e), e);
     }
   }
 }

@@ -4,24 +4,23 @@ import io.borough.codec.Codec;
 import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.codec.KeptValue;
 import io.borough.impl.codec.PartsReader;
+import io.borough.impl.exact.ExactValues;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The JSON codec of declared state, which reads back all that it writes. Thread: any. */
+/** The JSON codec of declared state, which keeps the parsed form of what it writes. Thread: any. */
 final class StateJson<T> implements Codecs.Typed<T>, KeptValue.Source<T> {
   private static final int KEPT_BYTES = 250; // the objects that hold a value's parts
 
   private final Type type;
   private final Function<T, Buffer> write;
-  private final ReadBack readBack;
   private final Codec<T> plain;
 
   StateJson(Type type, Function<T, Buffer> write) {
     this.type = type;
     this.write = write;
-    this.readBack = ReadBack.of(type);
     this.plain = codecFor(null);
   }
 
@@ -83,7 +82,7 @@ final class StateJson<T> implements Codecs.Typed<T>, KeptValue.Source<T> {
       throw new IllegalArgumentException("JSON null has no value");
     }
     KeptValue kept = parsed == null ? null : parse(text);
-    readBack.require(value, text.length(), () -> {
+    ExactValues.of(type).require(value, () -> {
       T built = kept == null ? null : build(kept);
       return built != null ? built : JacksonObjects.fromStored(text, type);
     });

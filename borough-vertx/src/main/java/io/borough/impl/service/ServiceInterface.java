@@ -8,6 +8,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.codec.AsyncKind;
 import io.borough.impl.codec.DataObjects;
 import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -56,7 +57,6 @@ public final class ServiceInterface {
   private final Set<String> internal = new HashSet<>(); // the stored names that no request may call
   private final Map<Method, ServiceOperation> byMethod = new HashMap<>();
   private final Set<Method> readable = ConcurrentHashMap.newKeySet(); // whose results this process can read
-  private final Set<Method> readBack = ConcurrentHashMap.newKeySet(); // whose results only their values can prove
 
   private ServiceInterface(Class<?> type) {
     this.type = type;
@@ -159,11 +159,6 @@ public final class ServiceInterface {
         .anyMatch(each -> each.method().getName().equals(javaName) && !isInternal(each.stored().name()));
   }
 
-  /** Returns whether only reading a result back proves that the caller can read it. */
-  boolean readsBack(ServiceOperation operation) {
-    return readBack.contains(operation.method());
-  }
-
   public boolean isInternal(String name) {
     return internal.contains(name);
   }
@@ -208,7 +203,7 @@ public final class ServiceInterface {
   }
 
   /**
-   * Checks that Jackson can read the arguments and results of all methods, with the modules that it has now.
+   * Checks that JSON keeps the arguments and results of all methods, with the modules that Jackson has now.
    *
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} with the method and the class
    */
@@ -216,8 +211,8 @@ public final class ServiceInterface {
     for (Map<Integer, ServiceOperation> overloads : operations.values()) {
       for (ServiceOperation operation : overloads.values()) {
         List.of(operation.arguments()).forEach(each -> checkType(operation, "argument", each, false));
-        if (operation.returnedJson() != null && checkType(operation, "result", operation.returnedJson(), true)) {
-          readBack.add(operation.method());
+        if (operation.returnedJson() != null) {
+          checkType(operation, "result", operation.returnedJson(), true);
         }
         readable.add(operation.method());
       }
@@ -233,8 +228,7 @@ public final class ServiceInterface {
     }
   }
 
-  /** Returns whether the type has values that name their class. */
-  private boolean checkType(ServiceOperation operation, String role, Type checked, boolean written) {
+  private void checkType(ServiceOperation operation, String role, Type checked, boolean written) {
     String subject = "has a method " + operation.method().getName() + " whose " + role + " " + checked.getTypeName();
     AsyncKind kind = AsyncKind.of(ServiceTypes.raw(checked));
     String advised = kind == null ? null : subject + " is " + kind.noun() + ". " + kind.advice(written);
@@ -242,22 +236,13 @@ public final class ServiceInterface {
       throw refused(advised);
     }
     try {
-      return JsonValues.requireReadable(checked, written);
-    } catch (IllegalArgumentException | IllegalStateException e) {
-      if (e instanceof IllegalArgumentException && !(written && operation.streams()) && hasOwnJson(checked)) {
-        return false;
-      }
+      JsonValues.requireKept(checked, written);
+    } catch (IllegalStateException e) {
       throw refused(advised != null ? advised : subject + " cannot be read from JSON: " + Failures.messageOf(e));
-    }
-  }
-
-  /** Returns whether a type that Jackson has refused is sent as the JSON that its data objects give themselves. */
-  private static boolean hasOwnJson(Type refused) {
-    try {
-      JsonValues.requireReadable(refused, false);
-      return DataObjects.isTextResult(refused);
     } catch (IllegalArgumentException e) {
-      return DataObjects.includes(refused);
+      if (written && operation.streams() || !JsonValues.hasOwnJson(checked)) {
+        throw refused(advised != null ? advised : subject + " " + StateCodecs.problemOf(e));
+      }
     }
   }
 

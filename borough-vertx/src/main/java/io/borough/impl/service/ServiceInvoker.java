@@ -38,8 +38,7 @@ public final class ServiceInvoker {
   public static Future<Payload> call(ServiceInterface served, Object service, Payload request, boolean read,
       boolean stored) {
     if (!request.headers().contains(BusTypes.CALL)) {
-      return call(served, service, request, read, stored,
-          (operation, value) -> ServiceReplies.write(served, operation, value));
+      return call(served, service, request, read, stored, ServiceReplies::write);
     }
     Future<Payload> reply = callFromBus(served, service, request, read, stored);
     return GeneratedHandlers.existFor(served.type()) ? reply.andThen(done -> ServiceExceptions.noteAnswer(done.cause()))
@@ -57,7 +56,7 @@ public final class ServiceInvoker {
       return Future.failedFuture(unreadable);
     }
     return call(served, service, request, read, stored,
-        (operation, value) -> BusArguments.typed(ServiceReplies.write(served, operation, value), value));
+        (operation, value) -> BusArguments.typed(ServiceReplies.write(operation, value), value));
   }
 
   private static boolean asks(Payload request, String form) {
@@ -122,7 +121,7 @@ public final class ServiceInvoker {
   public static Future<Payload> callTask(ServiceInterface served, Object implementation, Payload input) {
     return call(served, implementation, input, false, true, (operation, value) -> {
       try {
-        return ServiceReplies.write(served, operation, value);
+        return ServiceReplies.write(operation, value);
       } catch (RuntimeException e) { // whatever Jackson or a method of the result throws
         throw new HandlerException(500, TaskResult.UNUSABLE_RESULT, Failures.messageOf(e));
       }

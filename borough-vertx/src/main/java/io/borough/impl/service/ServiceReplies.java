@@ -3,7 +3,6 @@ package io.borough.impl.service;
 import io.borough.ItemStream;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
-import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.error.Failures;
 import io.borough.impl.payload.JsonLines;
@@ -19,29 +18,15 @@ public final class ServiceReplies {
   private ServiceReplies() {}
 
   @SuppressWarnings("unchecked") // the interface says that it is a stream of Buffers
-  static Payload write(ServiceInterface served, ServiceOperation operation, Object value) {
+  static Payload write(ServiceOperation operation, Object value) {
     if (!operation.streams() || value == null) {
-      JsonText json = JsonValues.toText(value, operation.result());
-      if (json != null && !operation.shared() && served.readsBack(operation)) {
-        requireReadable(operation, json);
-      }
-      return Payload.of(json);
+      return Payload.of(JsonValues.toText(value, operation.result()));
     } else if (operation.item() == Buffer.class) {
       return Payload.of(null).stream(STREAM, (ReadStream<Buffer>) asStream(value));
     }
     Payload reply = Payload.of(null).stream(STREAM, JsonLines.write(asStream(value), operation.item()));
     reply.headers().set(HttpHeaders.CONTENT_TYPE, JsonLines.CONTENT_TYPE);
     return reply;
-  }
-
-  /** Fails the turn before it takes effect: Jackson also writes a class that {@code @JsonSubTypes} does not list. */
-  private static void requireReadable(ServiceOperation operation, JsonText result) {
-    try {
-      JsonValues.fromBody(result, operation.result());
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          "the result of " + operation.method().getName() + " cannot be read: " + Failures.messageOf(e), e);
-    }
   }
 
   /** Returns a result of one of the {@link StreamTypes} as a read stream. */

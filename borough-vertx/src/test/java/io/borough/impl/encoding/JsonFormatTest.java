@@ -112,7 +112,7 @@ class JsonFormatTest {
     Buffer fraction = Buffer.buffer("{\"count\":1.9}");
     assertThatIllegalArgumentException().isThrownBy(() -> Codec.of(Late.class).decode(fraction));
     assertThat(Json.decodeValue(fraction, Late.class)).isEqualTo(new Late(1));
-    JsonValues.requireReadable(Renamed.class, true);
+    JsonValues.requireKept(Renamed.class, true);
     DatabindCodec.mapper().addMixIn(Renamed.class, Renaming.class);
     assertThat(Codec.of(Renamed.class).encode(new Renamed(1))).hasToString("{\"n\":1}");
     assertThat(JsonValues.toText(new Late(1), Late.class).bytes()).hasToString("{\"count\":1}");

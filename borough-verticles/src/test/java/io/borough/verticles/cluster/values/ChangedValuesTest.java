@@ -5,22 +5,18 @@ import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.borough.Payload;
 import io.borough.ServiceActor;
-import io.borough.Table;
 import io.borough.Value;
 import io.borough.ViewPage;
 import io.borough.ViewRow;
 import io.borough.codec.Codec;
-import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.testing.NodeTest;
 import io.borough.testing.Trials;
 import io.vertx.core.Future;
@@ -37,7 +33,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,11 +41,10 @@ import java.util.SortedSet;
 import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -60,7 +54,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Classes as people write them are read as they were written, or are refused, or are named in a warning. */
+/** A value that JSON would change is refused at its write, by each way and however many good ones came before it. */
 @NodeTest
 public class ChangedValuesTest {
   @RegisterExtension
@@ -68,30 +62,53 @@ public class ChangedValuesTest {
 
   private static Archive archive;
 
-  private final List<String> warnings = new CopyOnWriteArrayList<>();
-  private final Runnable unwatch = ValueWarnings.watch(warnings::add);
-
   record Key(String city) {}
 
   record Code(@JsonValue String text) {}
-
-  record Sales(Map<Key, Long> byCity) {}
 
   record Box<T>(T content) {}
 
   record Prefixed(String id) {
     Prefixed {
-      id = "user-" + id;
+      id = id.startsWith("#") ? id : "user-" + id;
     }
   }
 
-  record Counted(int number) {
+  record Extended(List<String> lines) {
+    Extended {
+      lines.add("fee");
+    }
+  }
+
+  record Masked(String pin) {
+    @Override
+    public String pin() {
+      return "****";
+    }
+  }
+
+  record Sparse(@JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> tags) {}
+
+  record Dated(@JsonFormat(pattern = "yyyy") Date day) {}
+
+  /** Normalizes, which changes nothing the second time. */
+  record Tidy(String name, List<String> tags, byte[] key) {
+    Tidy {
+      name = name.strip();
+      tags = List.copyOf(tags);
+      key = key.clone();
+    }
+  }
+
+  record Checked(int number) {
     static final AtomicLong MADE = new AtomicLong();
 
-    Counted {
+    Checked {
       MADE.incrementAndGet();
     }
   }
+
+  record Order(List<Checked> lines, Map<DayOfWeek, Optional<Checked>> byDay, Box<Checked> boxed, Order next) {}
 
   static class Animal {
     public String name;
@@ -99,6 +116,19 @@ public class ChangedValuesTest {
 
   static final class Dog extends Animal {
     public int tricks = 3;
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  static final class Settings {
+    public String theme = "light";
+  }
+
+  static final class Priced {
+    private long price;
+
+    public long getPrice() {
+      return 2 * price;
+    }
   }
 
   @JsonIgnoreProperties("listed")
@@ -111,7 +141,7 @@ public class ChangedValuesTest {
     public Map<Object, String> byAny;
     public Map<String, Long> byName;
     public Map<Code, BigDecimal> byCode;
-    public Set<String> set;
+    public Map<Key, Long> byCity;
     public Collection<String> collection;
     public SortedSet<Key> sorted;
     public Set<Animal> herd = new HashSet<>();
@@ -119,53 +149,26 @@ public class ChangedValuesTest {
     public Box<ZonedDateTime> time;
     public double[] weights;
     public JsonObject json;
-    public Prefixed id;
+    public Tidy tidy;
+    public Settings settings;
     public AtomicLong counter = new AtomicLong();
     private final Object lock = new Object();
     private final Account self = this;
     private final List<String> roleList = new ArrayList<>();
-    private Map<Key, Long> index = Map.of(new Key("default"), 0L);
-    private final JsonObject extras = new JsonObject();
-    private JsonNode tree;
-    private long cents;
-    private long price;
-    private boolean isOpen;
-    private int xPos;
     private int listed;
     private transient int cache;
     @JsonIgnore
     private int ignored;
-    public Tagged tagged;
-
-    public long getPrice() {
-      return 2 * price;
-    }
-
-    public boolean isOpen() {
-      return isOpen;
-    }
-
-    public int getXPos() {
-      return xPos;
-    }
 
     public List<String> getRoles() {
       return new ArrayList<>(roleList);
     }
   }
 
-  static final class Tagged {
-    private final List<String> all = new ArrayList<>(List.of("new"));
-
-    public List<String> getTags() {
-      return all;
-    }
-  }
-
+  /** Has a ring of objects outside of its JSON. */
   static final class Seat {
     public int number;
-    private Seat left = this;
-    private Seat right = this;
+    private final AtomicReference<Seat> left = new AtomicReference<>(this);
   }
 
   static final class Receipt {
@@ -179,43 +182,18 @@ public class ChangedValuesTest {
   }
 
   interface Archive {
-    Future<Void> later(String way, boolean sales);
-
     Future<Void> take(Account account);
 
-    Future<Long> count(Sales sales);
+    Future<Prefixed> pass(String way, String id);
 
-    Future<Sales> sales();
+    Future<Void> get(Prefixed id);
 
-    Future<Void> storeSales();
-
-    Future<Integer> days();
-
-    Future<DayOfWeek> day(DayOfWeek key);
-
-    Future<Void> remove(String key);
-  }
-
-  interface OtherArchive {
-    Future<Sales> days();
+    Future<String> stored();
   }
 
   static final class ArchiveActor extends ServiceActor implements Archive {
-    private final Value<Sales> stored = declareValue("sales", Sales.class, new Sales(Map.of()));
-    private final Table<DayOfWeek, DayOfWeek> days = declareTable("days", DayOfWeek.class, DayOfWeek.class);
-
-    @Override
-    public Future<Void> later(String way, boolean sales) {
-      Account account = new Account();
-      account.cents = 500;
-      Consumer<Archive> call = sales ? other -> other.count(oneSale()) : other -> other.take(account);
-      if (way.equals("timer")) {
-        turn().setTimer("later", Duration.ZERO, Archive.class, call);
-      } else {
-        turn().send(Archive.class, "Archive", call);
-      }
-      return Future.succeededFuture();
-    }
+    private final Value<Prefixed> value = declareValue("value", Prefixed.class, null);
+    private final Value<String> last = declareValue("last", String.class, "none");
 
     @Override
     public Future<Void> take(Account account) {
@@ -223,50 +201,34 @@ public class ChangedValuesTest {
     }
 
     @Override
-    public Future<Long> count(Sales sales) {
-      return Future.succeededFuture(0L);
-    }
-
-    @Override
-    public Future<Sales> sales() {
-      return Future.succeededFuture(oneSale());
-    }
-
-    @Override
-    public Future<Void> storeSales() {
-      stored.set(oneSale());
+    public Future<Prefixed> pass(String way, String id) {
+      last.set(id);
+      Prefixed passed = new Prefixed(id);
+      switch (way) {
+        case "state" -> value.set(passed);
+        case "timer" -> turn().setTimer("later", Duration.ZERO, Archive.class, other -> other.get(passed));
+        case "message" -> turn().send(Archive.class, "Archive", other -> other.get(passed));
+        default -> {
+          return Future.succeededFuture(passed);
+        }
+      }
       return Future.succeededFuture();
     }
 
     @Override
-    public Future<Integer> days() {
-      return days.page(10).map(page -> page.rows().size());
-    }
-
-    @Override
-    public Future<DayOfWeek> day(DayOfWeek key) {
-      return days.get(key);
-    }
-
-    @Override
-    public Future<Void> remove(String key) {
-      days.asBytes().delete(Buffer.buffer(key));
+    public Future<Void> get(Prefixed id) {
       return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<String> stored() {
+      return Future.succeededFuture(last.get());
     }
   }
 
   @BeforeAll
   static void deploy() {
     archive = node.deploy(Archive.class, Archive.class, ArchiveActor::new);
-  }
-
-  @AfterEach
-  void stopWatching() {
-    unwatch.run();
-  }
-
-  private static Sales oneSale() {
-    return new Sales(Map.of(new Key("x"), 1L));
   }
 
   /** Returns an account that JSON keeps, apart from the fields that are marked as not stored. */
@@ -283,6 +245,8 @@ public class ChangedValuesTest {
     account.time = new Box<>((ZonedDateTime) random.of(ZonedDateTime.class));
     account.weights = (double[]) random.of(double[].class);
     account.json = JsonObject.of("id", random.of(long.class));
+    account.tidy = new Tidy(" ann ", List.of("a"), new byte[] {1});
+    account.settings = new Settings();
     account.counter.set((long) random.of(long.class));
     account.cache = 1;
     account.ignored = 1;
@@ -291,127 +255,126 @@ public class ChangedValuesTest {
   }
 
   @Test
-  void aValueThatIsKeptCausesNoWarning() {
+  void aValueThatIsKeptIsAccepted() {
     Trials.run(30, values -> {
-      RandomValues random = new RandomValues(values);
-      Account account = sound(random);
+      Account account = sound(new RandomValues(values));
       Codec<Account> codec = Codec.of(Account.class);
       assertThat(codec.decode(codec.encode(account)).pet.name).isEqualTo(account.pet.name);
       await(archive.take(account));
-      Codec.of(RoundTripsTest.Times.class).encode((RoundTripsTest.Times) random.of(RoundTripsTest.Times.class));
-      assertThat(warnings).isEmpty();
     });
   }
 
   @TestFactory
-  Stream<DynamicTest> aFieldThatChangesIsNamed() {
+  Stream<DynamicTest> aFieldThatWouldChangeIsRefusedByItsName() {
     return Stream.of(
-        named("Account.cents", account -> account.cents = 500),
-        named("Account.extras", account -> account.extras.put("vip", true)),
-        named("Account.tree", account -> account.tree = new TextNode("x")),
-        named("Account.price", account -> account.price = 1),
-        named("Account.isOpen", account -> account.isOpen = true),
-        named("Account.xPos", account -> account.xPos = 1),
         named("Account.roleList", account -> account.roleList.add("admin")),
-        named("Account.index", account -> account.index = oneSale().byCity()),
         named("Account.pet", account -> account.pet = new Dog()),
         named("Account.herd", account -> account.herd.add(new Dog())),
         named("Account.any", account -> account.any = new Key("x")),
         named("Account.any", account -> account.any = Double.NaN),
+        named("Account.any", account -> account.any = Map.of("count", 5L)),
         named("Account.number", account -> account.number = 5L),
         named("Account.date", account -> account.date = new Timestamp(1)),
         named("Account.calendar", account -> account.calendar = Calendar.getInstance(TimeZone.getTimeZone("Japan"))),
         named("Account.byAny", account -> account.byAny = Map.of(1, "one")),
         named("Account.byName", account -> account.byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER)),
-        named("Account.set", account -> account.set = new LinkedHashSet<>(List.of("b", "a"))),
+        named("Account.byCity", account -> account.byCity = Map.of(new Key("x"), 1L)),
         named("Account.collection", account -> account.collection = Set.of("a")),
         named("Account.maybe", account -> account.maybe = Optional.of(Optional.empty())),
-        named("Prefixed.id", account -> account.id = new Prefixed("1")),
-        named("Tagged.all", account -> account.tagged = new Tagged()));
+        named("Account.sorted", account -> {
+          account.sorted = new TreeSet<>(Comparator.comparing(Key::city));
+          account.sorted.add(new Key("x"));
+        }));
   }
 
   private DynamicTest named(String field, Consumer<Account> change) {
     List<Consumer<Account>> ways = List.of(Codec.of(Account.class)::encode, account -> await(archive.take(account)),
         account -> ViewRow.of("key", account), account -> ViewRow.of("key", Map.of("all", List.of(account))),
+        account -> await(node.borough().request("Archive", Payload.of(List.of(account)))),
+        account -> await(node.borough().request("Archive", Payload.of(new Box<>(account)))),
         account -> Codec.generic(new TypeReference<List<Account>>() {}).encode(List.of(account)));
     return DynamicTest.dynamicTest(field, () -> Trials.run(2, values -> {
       Account account = sound(new RandomValues(values));
       change.accept(account);
-      for (Consumer<Account> way : ways) {
-        warnings.clear();
-        way.accept(account);
-        assertThat(warnings).singleElement().asString().contains(field);
-      }
+      ways.forEach(way -> assertThatThrownBy(() -> way.accept(account)).hasMessageContaining(field));
     }));
   }
 
-  @Test
-  void aMapWhoseKeysChangeIsRefused() {
-    Stream.of(archive.count(oneSale()), archive.sales(), archive.storeSales(),
-        node.borough().request("Archive", Payload.of(oneSale())))
-        .forEach(call -> assertThat(failure(call)).hasMessageContainingAll("Sales.byCity", "@JsonValue"));
-    assertThatThrownBy(() -> ViewRow.of("key", oneSale().byCity())).hasMessageContaining("another key");
-    assertThat(Codec.of(Sales.class).decode(Buffer.buffer("{\"byCity\":{\"Key[city=x]\":1}}")).byCity())
-        .containsOnlyKeys(new Key("Key[city=x]"));
+  /** Each class stands alone, so that nothing else in the value has it compared. */
+  @TestFactory
+  Stream<DynamicTest> aClassWhoseCodeChangesAValueIsRefused() {
+    Settings unset = new Settings();
+    unset.theme = null;
+    Priced priced = new Priced();
+    priced.price = 1;
+    return Stream.of(Map.entry("Prefixed.id", new Prefixed("1")), Map.entry("Masked.pin", new Masked("1234")),
+            Map.entry("Extended.lines", new Extended(new ArrayList<>())), Map.entry("Settings.theme", unset),
+            Map.entry("Sparse.tags", new Sparse(List.of())), Map.entry("Dated.day", new Dated(new Date(5))),
+            Map.entry("Priced.price", priced))
+        .map(each -> DynamicTest.dynamicTest(each.getKey(), () -> assertThatThrownBy(
+            () -> ViewRow.of("key", each.getValue())).hasMessageContainingAll(each.getKey(), "another method")));
   }
 
   @Test
-  void aValueThatCannotBeReadIsRefusedAsStateAndNamedElsewhere() {
-    Account account = new Account();
-    account.sorted = new TreeSet<>(Comparator.comparing(Key::city));
-    account.sorted.add(new Key("x"));
-    assertThatThrownBy(() -> Codec.generic(new TypeReference<Account>() {}).encode(account))
-        .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("sorted");
-    Codec.of(Account.class).encode(account);
-    assertThat(warnings).singleElement().asString().contains("Account.sorted", "cannot be read");
+  void theCheckLeavesTheGivenValueAsItIs() {
+    Extended extended = new Extended(new ArrayList<>());
+    assertThatThrownBy(() -> Codec.of(Extended.class).encode(extended)).hasMessageContaining("Extended.lines");
+    assertThat(extended.lines()).containsExactly("fee");
+  }
+
+  @Test
+  void aBadValueIsRefusedAfterManyGoodOnes() {
+    Codec<Prefixed> codec = Codec.of(Prefixed.class);
+    Stream.generate(() -> new Prefixed("#1")).limit(20_000).forEach(codec::encode);
+    for (int i = 0; i < 100; i++) {
+      assertThatThrownBy(() -> codec.encode(new Prefixed("1"))).hasMessageContaining("Prefixed.id");
+    }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"message", "timer"})
-  void theArgumentOfALaterCallIsRefusedOrNamed(String way) {
-    assertThat(failure(archive.later(way, true))).hasMessageContaining("Sales.byCity");
-    await(archive.later(way, false));
-    assertThat(warnings).isNotEmpty().allMatch(warning -> warning.contains("Account.cents"));
+  @ValueSource(strings = {"result", "state", "message", "timer"})
+  void aTurnThatPassesOnABadValueFailsAndWritesNothing(String way) {
+    await(archive.pass(way, "#good"));
+    assertThat(failure(archive.pass(way, "bad"))).hasMessageContaining("Prefixed.id");
+    assertThat(await(archive.stored())).isEqualTo("#good");
+  }
+
+  @Test
+  void plainRecordsAreNotReadBack() {
+    Checked one = new Checked(1);
+    Order inner = new Order(List.of(one), Map.of(DayOfWeek.MONDAY, Optional.of(one)), new Box<>(one), null);
+    long made = Checked.MADE.get();
+    Codec.of(Order.class).encode(new Order(List.of(one, one), Map.of(), null, inner));
+    assertThat(Checked.MADE).hasValue(made);
+  }
+
+  @Test
+  void aStoredKeyThatWasChangedIsStillRead() {
+    assertThat(Codec.of(Account.class).decode(Buffer.buffer("{\"byCity\":{\"Key[city=x]\":1}}")).byCity)
+        .containsOnlyKeys(new Key("Key[city=x]"));
+    assertThatThrownBy(() -> ViewRow.of("key", Map.of(new Key("x"), 1L))).hasMessageContaining("another key");
   }
 
   @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aRingOutsideOfTheJsonIsComparedOnce() {
     Seat first = new Seat();
+    assertThat(Codec.of(Seat.class).encode(first)).hasToString("{\"number\":0}");
     Seat second = new Seat();
     second.number = 2;
-    first.left = second;
-    first.right = second;
-    second.left = first;
-    second.right = first;
-    assertThat(Codec.of(Seat.class).encode(first)).hasToString("{\"number\":0}");
-    assertThat(warnings).anyMatch(warning -> warning.contains("Seat.left"));
+    first.left.set(second);
+    second.left.set(first);
+    assertThatThrownBy(() -> Codec.of(Seat.class).encode(first)).hasMessageContaining("Seat.left");
   }
 
   @Test
-  void aReplyThatOnlyHttpClientsReadCausesNoWarning() {
+  void aClassThatCannotBeReadIsSentToHttpClientsAndIsNotStored() {
     record Bill(Receipt receipt) {}
 
-    node.borough().turns("Bill", turn -> Future.succeededFuture(Payload.of(new Bill(new Receipt(5, 1)))));
-    assertThat(node.post("Bill", "").status()).isEqualTo(200);
-    assertThat(warnings).isEmpty();
-  }
-
-  @Test
-  void theFirstHundredsOfValuesAreAllCompared() {
-    Codec<Counted> codec = Codec.of(Counted.class);
-    Counted value = new Counted(1);
-    unwatch.run();
-    Counted.MADE.set(0);
-    Stream.generate(() -> value).limit(200).forEach(codec::encode);
-    assertThat(Counted.MADE).hasValue(200);
-  }
-
-  @Test
-  void aKeyThatItsConstructorChangesIsNamed() {
-    Codec.ordered(Key.class).encode(new Key("x"));
-    Codec.ordered(Prefixed.class).encode(new Prefixed("1"));
-    assertThat(warnings).singleElement().asString().contains("Prefixed");
+    Bill bill = new Bill(new Receipt(5, 1));
+    node.borough().turns("Bill", turn -> Future.succeededFuture(Payload.of(bill)));
+    assertThat(node.post("Bill", "").body()).isEqualTo("{\"receipt\":{\"net\":5,\"tax\":1}}");
+    assertThatThrownBy(() -> Codec.of(Bill.class).encode(bill)).hasMessageContainingAll("Receipt", "@JsonCreator");
   }
 
   @Test
@@ -422,29 +385,5 @@ public class ChangedValuesTest {
     assertThat(read).isEqualTo(List.of("a", "b"));
     assertThat(ViewRow.of("key", new TreeMap<>(Map.of("a", 1L)).values()).value()).hasToString("[1]");
     assertThat(ViewRow.of("key", new Box<>(new Key("x"))).value()).hasToString("{\"content\":{\"city\":\"x\"}}");
-    assertThat(warnings).isEmpty();
-  }
-
-  @Test
-  void aRowWithARemovedConstantIsNamedAndCanBeDeleted() {
-    var raw = node.borough().partition("Archive").as(Codec.string(), Codec.string());
-    await(raw.put(":days/MONDAY", "\"PAYDAY\""));
-    await(raw.put(":days/RESTDAY", "\"SUNDAY\""));
-    assertThat(failure(archive.days())).hasMessageContainingAll("days", "the key MONDAY");
-    assertThat(failure(archive.day(DayOfWeek.MONDAY))).hasMessageContaining("the key MONDAY");
-    assertThat(failure(raw.partition().as(Codec.string(), Codec.of(DayOfWeek.class)).get(":days/MONDAY")))
-        .hasMessageContaining("the key :days/MONDAY");
-    await(archive.remove("MONDAY"));
-    assertThat(failure(archive.days())).hasMessageContaining("the key RESTDAY");
-    await(archive.remove("RESTDAY"));
-    assertThat(await(archive.days())).isZero();
-  }
-
-  @Test
-  void aReplyThatTheCallerCannotReadHasItsOwnCode() {
-    BoroughException failure = failure(node.borough().service(OtherArchive.class, "Archive").days());
-    assertThat(failure.code()).isEqualTo(ErrorCode.UNREADABLE_REPLY);
-    assertThat(failure.httpStatus()).isEqualTo(500);
-    assertThat(failure).hasMessageContainingAll("the result of days", "Sales");
   }
 }

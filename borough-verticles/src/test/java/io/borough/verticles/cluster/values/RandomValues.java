@@ -58,8 +58,8 @@ final class RandomValues {
     add(() -> new BigDecimal(integer(), draw.between(-30, 30)), BigDecimal.class);
     add(() -> new UUID(draw.int64(), draw.int64()), UUID.class);
     add(() -> new Date(draw.int64()), Date.class);
-    add(() -> draw.<Object>oneOf(text(), draw.int64(), float64(), draw.bool(), integer(), List.of(draw.int32()),
-        Map.of("decimal", BigDecimal.valueOf(draw.int32(), 2))), Object.class);
+    add(() -> draw.<Object>oneOf(text(), draw.int32() + (1L << 40), draw.int32() / 4.0, draw.bool(),
+        List.of(draw.int32()), Map.of("text", text())), Object.class);
     add(() -> draw.oneOf(OptionalInt.empty(), OptionalInt.of(draw.int32())), OptionalInt.class);
     add(() -> draw.oneOf(OptionalLong.empty(), OptionalLong.of(draw.int64())), OptionalLong.class);
     add(() -> draw.oneOf(OptionalDouble.empty(), OptionalDouble.of(float64())), OptionalDouble.class);

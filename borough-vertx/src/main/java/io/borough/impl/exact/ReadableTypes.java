@@ -1,4 +1,4 @@
-package io.borough.impl.encoding;
+package io.borough.impl.exact;
 
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -8,9 +8,10 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
-import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
@@ -30,34 +31,52 @@ import java.util.Set;
  * Finds a class within a type of which Jackson can read no value. It inspects the deserializers that Jackson builds, so
  * annotations and modules count, and it trusts every deserializer that it does not know.
  */
-final class ReadableTypes {
+public final class ReadableTypes {
+  private final ObjectMapper mapper;
   private final DeserializationContext reading;
-  private final SerializerProvider writing; // null where clients may write JSON that Jackson would not
+  private final SerializerProvider writing;
+  private final boolean written; // false where clients may write JSON that Jackson would not
+  private final boolean lossless;
   private final Set<JavaType> visited = new HashSet<>();
-  private boolean hasTypeIds;
+  private final Set<JavaType> unions = new HashSet<>();
 
-  private ReadableTypes(ObjectMapper mapper, boolean written) {
-    reading = ((DefaultDeserializationContext) mapper.getDeserializationContext())
-        .createDummyInstance(mapper.getDeserializationConfig());
-    writing = written ? mapper.getSerializerProviderInstance() : null;
+  private ReadableTypes(ObjectMapper mapper, boolean written, boolean lossless) {
+    this.mapper = mapper;
+    this.reading = Jackson.readingOf(mapper);
+    this.writing = mapper.getSerializerProviderInstance();
+    this.written = written;
+    this.lossless = lossless;
   }
 
   /**
-   * Checks a type.
+   * Returns whether Jackson can read a type, apart from the values in it that name their class.
    *
    * @param written whether Jackson also writes the values
-   * @return whether it has values that name their class, which are not checked
-   * @throws IllegalArgumentException with the class that cannot be read
    */
-  static boolean check(Type type, boolean written) {
-    ObjectMapper mapper = JsonMappers.forInspection();
+  public static boolean isReadable(Type type, boolean written) {
+    try {
+      new ReadableTypes(JsonMappers.forInspection(), written, false).check(type);
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Checks that all classes within a type can be read, and pass {@link LosslessClasses}.
+   *
+   * @throws IllegalArgumentException with the class, which is a {@link ChangedValue} if that can be read
+   */
+  static void requireLossless(ObjectMapper mapper, Type type, boolean written) {
+    new ReadableTypes(mapper, written, true).check(type);
+  }
+
+  private void check(Type type) {
     if (mapper.getDeserializationConfig().getProblemHandlers() != null) {
-      return false; // the application's handler may make any value
+      return; // the application's handler may make any value
     }
     try {
-      ReadableTypes types = new ReadableTypes(mapper, written);
-      types.visit(mapper.constructType(type), null, null);
-      return types.hasTypeIds;
+      visit(mapper.constructType(type), null, null);
     } catch (JsonMappingException e) {
       throw new IllegalArgumentException(e.getOriginalMessage(), e);
     }
@@ -73,21 +92,30 @@ final class ReadableTypes {
     visit(type, deserializer, typeIds, property);
   }
 
-  private void visit(JavaType type, JsonDeserializer<?> deserializer, TypeDeserializer typeIds, BeanProperty property)
+  private void visit(JavaType type, JsonDeserializer<?> wrapped, TypeDeserializer typeIds, BeanProperty property)
       throws JsonMappingException {
+    JsonDeserializer<?> deserializer = Jackson.unwrap(wrapped);
+    if (lossless) {
+      LosslessClasses.checkAnnotations(type.getRawClass());
+    }
     boolean isAbstract = deserializer instanceof AbstractDeserializer && deserializer.getObjectIdReader() == null;
     if (isAbstract && (typeIds == null || hasNoSubtypes(typeIds))) {
-      throw refused(type, property, "is abstract: name its classes by @JsonTypeInfo and @JsonSubTypes, or its only"
-          + " class by @JsonDeserialize(as = ...)");
+      throw refused(type, property, "is abstract: make it sealed, or name its classes by @JsonTypeInfo and"
+          + " @JsonSubTypes, or its only class by @JsonDeserialize(as = ...)");
     } else if (typeIds != null) {
-      hasTypeIds = true;
-      return; // each value names its class, and some of these may be readable
-    }
-    if (deserializer instanceof UnsupportedTypeDeserializer) {
+      if (lossless && unions.size() < Jackson.MAX_TYPES && unions.add(type)) {
+        for (JavaType variant : Jackson.variantsOf(mapper, type)) {
+          visit(variant, reading.findContextualValueDeserializer(variant, property), null, property);
+        }
+      }
+    } else if (deserializer instanceof UnsupportedTypeDeserializer) {
       throw refused(type, property, "needs a Jackson module at DatabindCodec.mapper()");
     } else if (deserializer instanceof BeanDeserializerBase bean) {
-      visitBean(type, bean, property);
+      visitBean(bean.getValueType(), bean, property);
     } else if (deserializer instanceof ContainerDeserializerBase<?> container && type.getContentType() != null) {
+      if (lossless) {
+        LosslessClasses.checkContainer(mapper, type.getRawClass());
+      }
       visit(type.getContentType(), container.getContentDeserializer(), property);
     } else if (deserializer instanceof ReferenceTypeDeserializer<?> && type.isReferenceType()) {
       visit(type.getContentType(), null, property);
@@ -102,20 +130,27 @@ final class ReadableTypes {
   private void visitBean(JavaType type, BeanDeserializerBase bean, BeanProperty property) throws JsonMappingException {
     ValueInstantiator creators = bean.getValueInstantiator();
     boolean fromObject = creators.canCreateUsingDefault() || creators.canCreateFromObjectWith();
+    boolean delegates = creators.canCreateUsingDelegate() || creators.canCreateUsingArrayDelegate();
     boolean creatable = creators.canInstantiate() || creators.canCreateFromBigDecimal()
         || creators.canCreateFromBigInteger();
-    if (writing != null && property == null && type.isConcrete()) { // a property may have a serializer of its own
+    if (lossless && fromObject && !delegates && bean instanceof BeanDeserializer plain && !type.isThrowable()
+        && !visited.contains(type) && (property == null || property.getAnnotation(JsonSerialize.class) == null)) {
+      JsonSerializer<?> serializer = writing.findValueSerializer(type);
+      if (serializer instanceof BeanSerializerBase || writing.isUnknownTypeSerializer(serializer)) {
+        LosslessClasses.checkFields(mapper, type, plain, serializer);
+      }
+    }
+    if (written && property == null && type.isConcrete()) { // a property may have a serializer of its own
       JsonSerializer<?> serializer = writing.findValueSerializer(type);
       if (writing.isUnknownTypeSerializer(serializer)) {
         throw refused(type, null, "has no public fields or getters");
       }
-      creatable &= fromObject || creators.canCreateUsingDelegate() || creators.canCreateUsingArrayDelegate()
-          || type.isThrowable() || !(serializer instanceof BeanSerializerBase);
+      creatable &= fromObject || delegates || type.isThrowable() || !(serializer instanceof BeanSerializerBase);
     }
     if (!creatable) {
       throw refused(type, property, "has neither a constructor without parameters nor a @JsonCreator");
     }
-    if (fromObject && visited.add(type)) {
+    if (fromObject && visited.size() < Jackson.MAX_TYPES && visited.add(type)) {
       for (Iterator<SettableBeanProperty> properties = bean.properties(); properties.hasNext();) {
         SettableBeanProperty each = properties.next();
         if (!each.isIgnorable() && each.getInjectableValueId() == null) {

@@ -1,8 +1,10 @@
-package io.borough.impl.encoding;
+package io.borough.impl.exact;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.borough.impl.codec.ValueWarnings;
-import io.borough.impl.encoding.ValueFields.StateField;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import io.borough.impl.codec.JsonMappers;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -35,12 +37,11 @@ import java.util.regex.Pattern;
 
 /**
  * Compares an object with what was read from its JSON, field by field: an application's {@code equals} may be missing
- * or compare only an id. A changed key of a map is refused, since its entry is not found again. Any other difference
- * may be harmless, as that of a cache is, and becomes a warning.
+ * or compare only an id. The first difference refuses the value.
  */
 final class ValueComparison {
-  private static final int MAX_DEPTH = 200;
-  private static final ValueFields FIELDS = new ValueFields();
+  private static final String COMPUTED = ", because a constructor, a getter, a setter or an annotation changes it: let"
+      + " them keep it, and compute in another method";
   private static final Set<Object> EMPTY =
       Set.of(Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());
 
@@ -52,42 +53,48 @@ final class ValueComparison {
     }
   };
 
+  private static final ClassValue<Boolean> HAS_OWN_FORM = new ClassValue<>() {
+    @Override
+    protected Boolean computeValue(Class<?> type) {
+      try {
+        return !type.isRecord() && !(JsonMappers.current().getSerializerProviderInstance()
+            .findValueSerializer(type) instanceof BeanSerializerBase);
+      } catch (JsonMappingException e) { // it is not in the JSON
+        return false;
+      }
+    }
+  };
+
   private final String typeName;
   private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>(4));
-  private final Set<String> differences = new LinkedHashSet<>();
   private StateField field; // the innermost one, or the first on the path that is not in the JSON; null at the root
-  private int depth;
-  private String refusal;
 
   private ValueComparison(String typeName) {
     this.typeName = typeName;
   }
 
-  /** Reports each difference to {@link ValueWarnings}, or throws {@link IllegalArgumentException} for a map's key. */
-  static void check(String typeName, Object written, Object read, boolean refusesKeys) {
+  /** Throws a {@link ChangedValue} that names the field of a difference, and the remedy. */
+  static void check(String typeName, Object written, Object read) {
     ValueComparison comparison = new ValueComparison(typeName);
     try {
       comparison.compare(written, read);
-    } catch (Throwable e) { // from a user's hashCode or collection, which writing does not need
-      comparison.report("cannot be compared, because of a " + e.getClass().getName());
+    } catch (ChangedValue e) {
+      throw e;
+    } catch (RuntimeException | StackOverflowError e) { // from a user's hashCode or collection, which writing lacks
+      comparison.refuse("cannot be compared with its JSON, because of a " + e.getClass().getName());
     }
-    if (comparison.refusal != null && refusesKeys) {
-      throw new IllegalArgumentException(comparison.refusal);
-    } else if (comparison.refusal != null) {
-      ValueWarnings.report(comparison.refusal);
-    }
-    comparison.differences.forEach(ValueWarnings::report);
   }
 
   private void compare(Object written, Object read) {
-    if (written == read || written instanceof String && written.equals(read) || depth == MAX_DEPTH) {
+    if (written == read || written instanceof String && written.equals(read)) {
       return;
     }
-    depth++;
     if (written == null) {
-      expect(read instanceof JsonNode || EMPTY.contains(read), "is null, and is read with a value");
+      expect(read instanceof JsonNode || EMPTY.contains(read), "is null, and is read with a value" + COMPUTED);
     } else if (read == null) {
-      expect(written instanceof JsonNode node && (node.isNull() || node.isMissingNode()), "is read as null");
+      expect(written instanceof JsonNode node && (node.isNull() || node.isMissingNode()),
+          EMPTY.contains(written) ? "has an empty Optional that is read as null: declare one Optional"
+              : "is read as null" + COMPUTED);
     } else if (written instanceof Map<?, ?> map && read instanceof Map<?, ?> other) {
       compareMaps(map, other);
     } else if (written instanceof Collection<?> all && read instanceof Collection<?> other) {
@@ -100,33 +107,42 @@ final class ValueComparison {
     } else if (!isJson(written) || !isJson(read)) { // the numbers of JSON have no classes to keep
       compareObjects(written, read);
     } else if (!isInJson()) {
-      expect(treeOf(written).equals(treeOf(read)), "is read with another value");
+      expect(textOf(written).equals(textOf(read)), "is read with another value" + COMPUTED);
     }
-    depth--;
   }
 
   private static boolean isJson(Object value) {
     return value instanceof JsonObject || value instanceof JsonArray || value instanceof JsonNode;
   }
 
-  private static JsonNode treeOf(Object value) {
-    return JacksonObjects.fromStored(JacksonObjects.toStored(value), JsonNode.class);
+  private static String textOf(Object value) {
+    try {
+      return JsonMappers.current().writeValueAsString(value);
+    } catch (JsonProcessingException e) { // a key needs no other form than its text
+      return value.toString();
+    }
   }
 
   private void compareObjects(Object written, Object read) {
     Class<?> type = written.getClass();
     if (type != read.getClass()) {
-      report("has a " + type.getName() + ", which is read as a " + read.getClass().getName()
-          + ": declare its class, or name it by @JsonTypeInfo");
+      refuse("has a " + type.getName() + ", which is read as a " + read.getClass().getName()
+          + (written instanceof Number ? ": declare its class, or use a JsonObject"
+              : ": declare its class, or a sealed interface"));
     } else if (written instanceof Optional<?> optional) {
       compare(optional.orElse(null), ((Optional<?>) read).orElse(null));
     } else if (written instanceof AtomicReference<?> reference) {
       compare(reference.get(), ((AtomicReference<?>) read).get());
-    } else if (ValueFields.isOfJdk(type) || written instanceof Enum<?> || written instanceof Buffer) {
-      expect(isSameScalar(written, read), "is read with another value");
-    } else if (written instanceof Record || isFirstVisit(written, read)) {
+    } else if (StateField.isOfJdk(type) || written instanceof Enum<?> || written instanceof Buffer) {
+      expect(isSameScalar(written, read), "is read with another value" + COMPUTED);
+    } else if (!isEqualInOwnForm(written, read) && (written instanceof Record || isFirstVisit(written, read))) {
       compareFields(written, read);
     }
+  }
+
+  /** A library's class with a serializer may have caches that nobody can mark, so its {@code equals} decides. */
+  private static boolean isEqualInOwnForm(Object written, Object read) {
+    return HAS_OWN_FORM.get(written.getClass()) && written.equals(read);
   }
 
   private static boolean isSameScalar(Object written, Object read) {
@@ -145,9 +161,9 @@ final class ValueComparison {
   private void compareFields(Object written, Object read) {
     StateField outer = field;
     boolean inJson = isInJson();
-    for (StateField each : FIELDS.get(written.getClass())) {
+    for (StateField each : StateField.of(written.getClass())) {
       field = inJson ? each : outer;
-      compare(each.of(written), each.of(read));
+      compare(each.in(written), each.in(read));
     }
     field = outer;
   }
@@ -155,7 +171,7 @@ final class ValueComparison {
   private void compareMaps(Map<?, ?> written, Map<?, ?> read) {
     if (isFirstVisit(written, read)) {
       compareContainers(written, read);
-      expect(written.size() == read.size(), "is read with another number of entries");
+      expect(written.size() == read.size(), "is read with another number of entries" + COMPUTED);
       pair(written.keySet(), read.keySet(), (key, other) -> {
         compareKeys(key, other);
         compare(written.get(key), read.get(other));
@@ -164,10 +180,10 @@ final class ValueComparison {
   }
 
   private void compareKeys(Object written, Object read) {
-    if (written != null && !ValueFields.isOfJdk(written.getClass()) && written.getClass().isInstance(read)
+    if (written != null && !StateField.isOfJdk(written.getClass()) && written.getClass().isInstance(read)
         && HAS_EQUALS.get(written.getClass()) && !written.equals(read) && isInJson()) {
-      refusal = place() + " has a key of " + written.getClass().getName() + " that is read as another key: give that"
-          + " class a @JsonValue text and a @JsonCreator that reads it, or use a list";
+      refuse("has a key of " + written.getClass().getName() + " that is read as another key: give that class a"
+          + " @JsonValue text and a @JsonCreator that reads it, or use a list");
     } else {
       compare(written, read);
     }
@@ -179,12 +195,9 @@ final class ValueComparison {
     }
     compareContainers(written, read);
     if (written.size() != read.size()) {
-      report("is read with another number of elements");
+      refuse("is read with another number of elements" + COMPUTED);
     } else if (read instanceof Set<?>) {
       pair(written, read, this::compare);
-      if ((written instanceof LinkedHashSet<?> || written instanceof SortedSet<?>) && written.equals(read)) {
-        expect(Arrays.equals(written.toArray(), read.toArray()), "is read in another order: declare the set's class");
-      }
     } else {
       expect(field == null || !(written instanceof Set<?>), "has a set, which is read as a list: declare a Set");
       Iterator<?> others = read.iterator();
@@ -194,7 +207,8 @@ final class ValueComparison {
 
   /** Compares what a map or a collection has besides its content. */
   private void compareContainers(Object written, Object read) {
-    expect(comparatorOf(written) == null || comparatorOf(read) != null, "is read without its comparator");
+    expect(comparatorOf(written) == null || comparatorOf(read) != null,
+        "is read without its comparator: copy it into a list, a LinkedHashSet or a LinkedHashMap");
     if (written.getClass() == read.getClass()) {
       compareFields(written, read);
     } else {
@@ -229,13 +243,7 @@ final class ValueComparison {
 
   private static List<Object> sortedByJson(Collection<Object> elements) {
     Map<Object, String> texts = new IdentityHashMap<>();
-    for (Object element : elements) {
-      try {
-        texts.put(element, JacksonObjects.toStored(element).toString());
-      } catch (IllegalArgumentException e) { // a key needs no other form than its text
-        texts.put(element, element.toString());
-      }
-    }
+    elements.forEach(element -> texts.put(element, textOf(element)));
     return elements.stream().sorted(Comparator.comparing(texts::get)).toList();
   }
 
@@ -254,12 +262,12 @@ final class ValueComparison {
 
   private void expect(boolean same, String difference) {
     if (!same) {
-      report(difference);
+      refuse(difference);
     }
   }
 
-  private void report(String difference) {
-    differences.add(place() + " " + (isInJson() ? difference
-        : "is not restored from the JSON: mark it @JsonProperty, or transient if it is a cache"));
+  private void refuse(String difference) {
+    throw new ChangedValue(place() + " "
+        + (isInJson() ? difference : "is not restored from the JSON: " + StateField.REMEDY));
   }
 }

@@ -1,4 +1,4 @@
-package io.borough.impl.encoding;
+package io.borough.impl.exact;
 
 import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonBackReference;
@@ -17,34 +17,30 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Finds the fields that hold a class's state: those that are neither transient nor excluded by an annotation. */
-final class ValueFields extends ClassValue<List<ValueFields.StateField>> {
-  /**
-   * An accessible field.
-   *
-   * @param name with that of its class
-   * @param inJson whether Jackson writes a property of this field
-   */
-  record StateField(Field field, String name, boolean inJson) {
-    Object of(Object owner) {
-      try {
-        return field.get(owner);
-      } catch (IllegalAccessException e) {
-        throw new IllegalStateException(e);
-      }
+/**
+ * A field that holds a part of its class's state: it is neither transient nor excluded by an annotation.
+ *
+ * @param name with that of its class
+ * @param inJson whether Jackson writes a property of this name
+ */
+record StateField(Field field, String name, boolean inJson) {
+  static final String REMEDY = "mark it @JsonProperty, or transient if it is a cache";
+  private static final ClassValue<List<StateField>> OF_CLASS = new ClassValue<>() {
+    @Override
+    protected List<StateField> computeValue(Class<?> type) {
+      return find(JsonMappers.current(), type);
     }
+  };
+
+  /** Returns the fields of a class whose objects have been written. Later mix-ins do not count for such a class. */
+  static List<StateField> of(Class<?> type) {
+    return OF_CLASS.get(type);
   }
 
-  static boolean isOfJdk(Class<?> type) {
-    return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
-  }
-
-  @Override
-  protected List<StateField> computeValue(Class<?> type) {
+  static List<StateField> find(ObjectMapper mapper, Class<?> type) {
     if (isOfJdk(type)) {
       return List.of();
     }
-    ObjectMapper mapper = JsonMappers.current();
     BeanDescription writing = mapper.getSerializationConfig().introspect(mapper.constructType(type));
     BeanDescription reading = mapper.getDeserializationConfig().introspect(writing.getType());
     Set<String> inJson = new HashSet<>();
@@ -61,7 +57,8 @@ final class ValueFields extends ClassValue<List<ValueFields.StateField>> {
     ignored.addAll(listed == null ? Set.of() : listed.getIgnored());
     List<StateField> fields = new ArrayList<>();
     for (AnnotatedField each : writing.getClassInfo().fields()) { // also inherited; neither static nor synthetic
-      if (!isExcluded(each) && !ignored.contains(each.getName()) && open(each.getAnnotated())) {
+      if (!isExcluded(each) && !ignored.contains(each.getName())) {
+        each.getAnnotated().trySetAccessible(); // only a value that must be compared needs the access
         fields.add(new StateField(each.getAnnotated(), type.getName() + "." + each.getName(),
             inJson.contains(each.getName())));
       }
@@ -69,13 +66,8 @@ final class ValueFields extends ClassValue<List<ValueFields.StateField>> {
     return List.copyOf(fields);
   }
 
-  private static boolean open(Field field) {
-    boolean isOpen = field.trySetAccessible();
-    if (!isOpen) {
-      PrivateFields.warn(ValueFields.class, field.getDeclaringClass(), field.getName(),
-          "it does not check that JSON keeps its value");
-    }
-    return isOpen;
+  static boolean isOfJdk(Class<?> type) {
+    return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
   }
 
   private static boolean isExcluded(AnnotatedField field) {
@@ -84,5 +76,16 @@ final class ValueFields extends ClassValue<List<ValueFields.StateField>> {
         || field.hasAnnotation(JacksonInject.class) || field.hasAnnotation(JsonBackReference.class)
         || field.getRawType().isAnnotationPresent(JsonIgnoreType.class)
         || property != null && property.access() == JsonProperty.Access.WRITE_ONLY;
+  }
+
+  /** Returns the field's value. Refuses it if its module is closed, since nothing else shows that JSON keeps it. */
+  Object in(Object owner) {
+    try {
+      return field.get(owner);
+    } catch (IllegalAccessException e) {
+      Class<?> type = field.getDeclaringClass();
+      throw new ChangedValue(name + " cannot be compared with its JSON: open its package, as by "
+          + PrivateFields.flagToOpen(type.getModule(), type.getPackageName(), StateField.class.getModule()));
+    }
   }
 }

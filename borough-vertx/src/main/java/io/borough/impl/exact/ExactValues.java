@@ -1,0 +1,166 @@
+package io.borough.impl.exact;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.util.LRUMap;
+import io.borough.impl.codec.JsonMappers;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/**
+ * Refuses the values of a type that would not be read as they were written. Each value is judged, by its {@link Proof}
+ * or else by a {@link ValueComparison}. All refusals are an {@link IllegalArgumentException}.
+ *
+ * <p>Thread: any.
+ */
+public final class ExactValues {
+  private static final LRUMap<Type, ExactValues> BY_TYPE = new LRUMap<>(64, 2_000);
+
+  private final ObjectMapper mapper;
+  private final JavaType type;
+  private final Proof proof;
+  private final String refusal; // of all values; null if there is none
+  private final boolean isReadable;
+
+  private ExactValues(ObjectMapper mapper, Type declared) {
+    this.mapper = mapper;
+    this.type = mapper.constructType(declared);
+    IllegalArgumentException refused = null;
+    try {
+      ReadableTypes.requireLossless(mapper, type, true);
+    } catch (IllegalArgumentException e) {
+      refused = e;
+    }
+    this.refusal = refused == null ? null : refused.getMessage();
+    this.isReadable = refused == null || isOfChange(refused) && ReadableTypes.isReadable(type, true);
+    this.proof = refusal == null ? Proofs.of(mapper, type) : Proof.NEVER;
+  }
+
+  /** Returns the check of a type whose values are being written. */
+  public static ExactValues of(Type type) {
+    ObjectMapper mapper = JsonMappers.current();
+    ExactValues known = BY_TYPE.get(type);
+    if (known == null || known.mapper != mapper) {
+      known = new ExactValues(mapper, type);
+      BY_TYPE.put(type, known);
+    }
+    return known;
+  }
+
+  /**
+   * Checks a declared type before it has values.
+   *
+   * @param written whether Jackson must be able to write it, which it need not for a client over HTTP
+   */
+  public static void requireType(Type type, boolean written) {
+    ReadableTypes.requireLossless(JsonMappers.forInspection(), type, written);
+  }
+
+  /** Returns whether a refusal is that of a class that can be read, but would be changed. */
+  public static boolean isOfChange(Throwable refusal) {
+    return refusal instanceof ChangedValue;
+  }
+
+  /** Refuses a class of which no value is kept. */
+  public void requireClass() {
+    if (refusal != null) {
+      throw new ChangedValue(refusal);
+    }
+  }
+
+  /**
+   * Checks a value that has been written, and will be read as this type.
+   *
+   * @param reader reads the value's JSON
+   */
+  public void require(Object value, Callable<Object> reader) {
+    if (!isProved(value)) {
+      requireClass();
+      ValueComparison.check(type.toCanonical(), value, readBack(reader));
+    }
+  }
+
+  /** Checks as {@link #require} does, unless no value of the class can be read: it is then meant for HTTP clients. */
+  public void requireIfReadable(Object value, Callable<Object> reader) {
+    if (isReadable) {
+      require(value, reader);
+    }
+  }
+
+  /** Returns whether a value needs no comparison. */
+  boolean isProved(Object value) {
+    try {
+      return proof.holdsFor(value);
+    } catch (Exception e) { // the comparison meets it again, and names the place
+      return false;
+    }
+  }
+
+  /**
+   * Checks a value that has been written, and whose reader will name the type. Each part is checked as its own class.
+   *
+   * @param stored whether a class that cannot be read is refused
+   */
+  public static void requireParts(Object value, boolean stored) {
+    switch (value) {
+      case null -> { }
+      case String _, Number _, Boolean _, Enum<?> _ -> { }
+      case Collection<?> all -> all.forEach(each -> requireParts(each, stored));
+      case Object[] all -> requireParts(Arrays.asList(all), stored);
+      case Optional<?> maybe -> requireParts(maybe.orElse(null), stored);
+      case Map<?, ?> map -> map.forEach((key, each) -> {
+        if (key != null && !(key instanceof Enum<?>) && !StateField.isOfJdk(key.getClass())) {
+          of(JsonMappers.current().getTypeFactory().constructMapType(Map.class, key.getClass(), Long.class))
+              .requireOwn(Map.of(key, 0L), stored);
+        }
+        requireParts(each, stored);
+      });
+      default -> {
+        if (!StateField.isOfJdk(value.getClass()) && !value.getClass().getName().startsWith("io.vertx.core.")) {
+          of(value.getClass()).requireOwn(value, stored);
+        }
+      }
+    }
+  }
+
+  private void requireOwn(Object value, boolean stored) {
+    if (!isReadable && !stored) {
+      return;
+    } else if (type.getRawClass().getTypeParameters().length == 0 || type.isMapLikeType()) {
+      require(value, () -> mapper.readValue(mapper.writerFor(type).writeValueAsBytes(value), type));
+      return;
+    } else if (isReadable) { // otherwise the bound of a type parameter may be at fault
+      requireClass();
+    }
+    StateField.of(value.getClass()).stream().filter(StateField::inJson)
+        .forEach(field -> requireParts(field.in(value), stored));
+  }
+
+  private Object readBack(Callable<Object> reader) {
+    try {
+      return reader.call();
+    } catch (Exception e) { // also whatever a user's constructor or deserializer throws
+      throw new IllegalArgumentException(placeOf(e) + " cannot be read from its own JSON: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the innermost field that a failure names. */
+  private String placeOf(Throwable failure) {
+    String place = type.toCanonical();
+    if ((failure instanceof JsonMappingException ? failure : failure.getCause())
+        instanceof JsonMappingException mapping) {
+      for (JsonMappingException.Reference step : mapping.getPath()) {
+        Object from = step.getFrom();
+        if (from != null && step.getFieldName() != null && !(from instanceof Map<?, ?>)) {
+          place = (from instanceof Class<?> owner ? owner : from.getClass()).getName() + "." + step.getFieldName();
+        }
+      }
+    }
+    return place;
+  }
+}
