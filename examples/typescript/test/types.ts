@@ -23,6 +23,10 @@ await cart.checkOut(17);
 await cart.checkOut(['order-17']);
 // @ts-expect-error no such field in the result
 (await cart.content())?.total;
+const outcome = await cart.checkOut('order-17');
+if (outcome?.type === 'Order') outcome.orderId;
+// @ts-expect-error an empty cart has no order
+outcome?.orderId;
 // @ts-expect-error no thenable
 cart.then;
 

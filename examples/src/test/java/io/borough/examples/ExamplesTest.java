@@ -7,7 +7,6 @@ import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.error.HandlerException;
-import io.borough.examples.cart.Cart.Order;
 import io.borough.examples.cart.CartExample;
 import io.borough.examples.counter.CounterExample;
 import io.borough.examples.counter.CountingTurns;
@@ -114,7 +113,7 @@ class ExamplesTest {
 
   @Test
   void theCartExampleOrdersItsItems() {
-    assertThat(CartExample.run(borough).await()).isEqualTo(new Order("order-17", Map.of("milk", 1, "tea", 2)));
+    assertThat(CartExample.run(borough).await()).isEqualTo("bought {milk=1, tea=2}");
   }
 
   @Test

@@ -16,7 +16,7 @@ public interface Cart {
   Content content();
 
   /** Empties the cart into an order. The same order may be asked for again, and is returned again. */
-  Future<Order> checkOut(String orderId);
+  Future<Outcome> checkOut(String orderId);
 
   /** Empties the cart. */
   @Internal // no request can call it
@@ -34,7 +34,13 @@ public interface Cart {
   /** The pieces of each product. */
   record Content(Map<String, Integer> items) {}
 
+  /** How a check-out has ended. */
+  sealed interface Outcome {}
+
   /** What was bought. */
-  record Order(String orderId, Map<String, Integer> items) {}
+  record Order(String orderId, Map<String, Integer> items) implements Outcome {}
+
+  /** There was nothing to buy. */
+  record Empty() implements Outcome {}
 }
 // end

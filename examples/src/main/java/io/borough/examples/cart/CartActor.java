@@ -35,10 +35,12 @@ public final class CartActor extends ServiceActor implements Cart {
   }
 
   @Override
-  public Future<Order> checkOut(String orderId) {
+  public Future<Outcome> checkOut(String orderId) {
     return orders.get(orderId).map(previous -> {
       if (previous != null) {
         return previous; // asked for again
+      } else if (content.get().items().isEmpty()) {
+        return new Empty();
       }
       Order order = new Order(orderId, content.get().items());
       orders.put(orderId, order);

@@ -2,6 +2,7 @@ package io.borough.examples.cart;
 
 import io.borough.Borough;
 import io.borough.examples.OneNode;
+import io.borough.examples.cart.Cart.Empty;
 import io.borough.examples.cart.Cart.Item;
 import io.borough.examples.cart.Cart.Order;
 import io.borough.options.ActorOptions;
@@ -25,14 +26,18 @@ public final class CartExample {
    * Runs the example.
    *
    * @param borough a node, which may have started already
-   * @return the order
+   * @return what was bought
    */
-  public static Future<Order> run(Borough borough) {
+  public static Future<String> run(Borough borough) {
     // snippet: cart-calls
     return borough.start(() -> borough.deployService("cart/*", Cart.class, CartActor::new, new ActorOptions()))
         .compose(started -> borough.call(Cart.class, "cart/ada", cart -> cart.add(new Item("tea", 2))))
         .compose(content -> borough.call(Cart.class, "cart/ada", cart -> cart.add(new Item("milk", 1))))
-        .compose(content -> borough.service(Cart.class, "cart/ada").checkOut("order-17"));
+        .compose(content -> borough.service(Cart.class, "cart/ada").checkOut("order-17"))
+        .map(outcome -> switch (outcome) {
+          case Order order -> "bought " + order.items();
+          case Empty _ -> "the cart is empty";
+        });
     // end
   }
 }

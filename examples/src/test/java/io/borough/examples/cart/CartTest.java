@@ -42,9 +42,14 @@ class CartTest {
 
     cluster.leaderOf("cart/ada").crash();
 
-    assertThat(cart.checkOut("order-17").await().items()).isEqualTo(Map.of("tea", 2));
+    assertThat(cart.checkOut("order-17").await()).isEqualTo(new Cart.Order("order-17", Map.of("tea", 2)));
   }
   // end
+
+  @Test
+  void anEmptyCartMakesNoOrder(Borough borough) {
+    assertThat(borough.service(Cart.class, "cart/eve").checkOut("order-18").await()).isEqualTo(new Cart.Empty());
+  }
 
   @Test
   void aCartIsEmptiedADayAfterItsLastItem(Borough borough, TestClock clock) {
@@ -103,7 +108,7 @@ class CartTest {
   void anOrderIsReturnedAgainAfterAllNodesHaveCrashed(Borough borough, BoroughCluster cluster) {
     Cart cart = borough.service(Cart.class, "cart/di");
     cart.add(new Item("tea", 2));
-    Cart.Order order = cart.checkOut("order-17").await();
+    Cart.Outcome order = cart.checkOut("order-17").await();
     cart.add(new Item("rice", 1));
 
     cluster.nodes().forEach(TestNode::crash);
