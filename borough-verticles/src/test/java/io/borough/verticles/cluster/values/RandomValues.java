@@ -1,8 +1,10 @@
 package io.borough.verticles.cluster.values;
 
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.borough.testing.Values;
 import java.lang.reflect.Array;
-import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
@@ -25,25 +27,31 @@ import java.util.Arrays;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 
 /** Draws a value of a type by its declaration: of records, sealed interfaces, collections, arrays and simple types. */
-final class RandomValues {
+public final class RandomValues {
   private static final int MAX_ELEMENTS = 3;
   private static final int MAX_CHARS = 200;
+  private static final int MAX_DEPTH = 4; // of records; below it, collections are empty
+  private static final TypeFactory TYPES = TypeFactory.defaultInstance();
 
   private final Values draw;
   private final Map<Class<?>, Supplier<?>> simple = new HashMap<>();
+  private int depth;
 
-  RandomValues(Values draw) {
+  public RandomValues(Values draw) {
     this.draw = draw;
     add(draw::bool, boolean.class, Boolean.class);
     add(draw::int8, byte.class, Byte.class);
@@ -108,47 +116,51 @@ final class RandomValues {
   }
 
   /** Returns a value that is not null. */
-  Object of(Type type) {
-    if (type instanceof ParameterizedType generic) {
-      return container(generic.getRawType(), generic.getActualTypeArguments());
+  public Object of(Type declared) {
+    JavaType type = TYPES.constructType(declared);
+    Class<?> raw = type.getRawClass();
+    if (simple.containsKey(raw)) {
+      return simple.get(raw).get();
+    } else if (raw.isEnum()) {
+      return draw.oneOf(raw.getEnumConstants());
+    } else if (raw.isRecord()) {
+      return record(type);
+    } else if (raw.isSealed()) {
+      return of(TYPES.constructSpecializedType(type, draw.oneOf(raw.getPermittedSubclasses())));
     }
-    Class<?> plain = (Class<?>) type;
-    if (plain.isEnum()) {
-      return draw.oneOf(plain.getEnumConstants());
-    } else if (plain.isRecord()) {
-      return record(plain);
-    } else if (plain.isArray()) {
-      List<Object> elements = draw.list(MAX_ELEMENTS, () -> of(plain.getComponentType()));
-      Object array = Array.newInstance(plain.getComponentType(), elements.size());
-      for (int i = 0; i < elements.size(); i++) {
-        Array.set(array, i, elements.get(i));
+    List<Object> first = depth > MAX_DEPTH ? List.of()
+        : draw.list(MAX_ELEMENTS, () -> of(raw.isArray() ? type.getContentType() : type.containedType(0)));
+    if (raw.isArray()) {
+      Object array = Array.newInstance(raw.getComponentType(), first.size());
+      for (int i = 0; i < first.size(); i++) {
+        Array.set(array, i, first.get(i));
       }
       return array;
-    }
-    return simple.containsKey(plain) ? simple.get(plain).get() : of(draw.oneOf(plain.getPermittedSubclasses()));
-  }
-
-  private Object container(Type raw, Type[] arguments) {
-    List<Object> first = draw.list(MAX_ELEMENTS, () -> of(arguments[0]));
-    if (raw == Map.class) {
-      Map<Object, Object> map = new HashMap<>();
-      first.forEach(key -> map.put(key, of(arguments[1])));
+    } else if (type.isMapLikeType()) {
+      Map<Object, Object> map = raw == Map.class ? new HashMap<>() : new LinkedHashMap<>();
+      first.forEach(key -> map.put(key, of(type.getContentType())));
       return map;
     }
-    return raw == Optional.class ? first.stream().findFirst() : raw == Set.class ? new HashSet<>(first) : first;
+    return raw == Optional.class ? first.stream().findFirst() : raw == Set.class ? new HashSet<>(first)
+        : raw == SequencedSet.class ? new LinkedHashSet<>(first) : first;
   }
 
-  private Object record(Class<?> type) {
-    Object[] fields = Arrays.stream(type.getRecordComponents()).map(this::field).toArray();
+  private Object record(JavaType type) {
+    depth++;
+    Object[] fields = Arrays.stream(type.getRawClass().getRecordComponents()).map(each -> field(type, each)).toArray();
+    depth--;
     try {
-      return type.getDeclaredConstructors()[0].newInstance(fields);
+      Constructor<?> constructor = type.getRawClass().getDeclaredConstructors()[0];
+      constructor.setAccessible(true);
+      return constructor.newInstance(fields);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  private Object field(RecordComponent field) {
-    boolean nullable = !field.getType().isPrimitive() && !field.getType().getSimpleName().startsWith("Optional");
-    return nullable && draw.random().nextInt(8) == 0 ? null : of(field.getGenericType());
+  private Object field(JavaType owner, RecordComponent field) {
+    JavaType type = TYPES.resolveMemberType(field.getGenericType(), owner.getBindings());
+    boolean nullable = !type.isPrimitive() && !type.getRawClass().getSimpleName().startsWith("Optional");
+    return nullable && draw.random().nextInt(8) == 0 ? null : of(type);
   }
 }
