@@ -34,8 +34,8 @@ public record ViewRow(Buffer key, Buffer value) {
    */
   public static <K, V> ViewRow of(K key, V value) {
     Objects.requireNonNull(value, "a row's value is null");
-    return RowTypes.made(new ViewRow(keyOf(key), valueCodec(classOf(value)).encode(value)), classOf(key),
-        classOf(value));
+    return RowTypes.made(new ViewRow(keyOf(key), StateCodecs.encodeErased(valueCodec(classOf(value)), value)),
+        classOf(key), classOf(value));
   }
 
   /**

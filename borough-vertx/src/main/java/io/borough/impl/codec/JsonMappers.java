@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.DefaultSerializerProvider;
 import com.fasterxml.jackson.databind.ser.SerializerFactory;
+import io.borough.impl.codec.sealed.SealedTypes;
 import io.vertx.core.json.jackson.DatabindCodec;
 import java.util.function.Supplier;
 
@@ -93,6 +94,7 @@ public final class JsonMappers {
     ApplicationModules application = new ApplicationModules(source);
     StrictScalars.addTo(module, application);
     TimeTypes.addTo(module, application);
+    mapper.registerModule(new SealedTypes(JsonMappers::isAsRelease14));
     return mapper.registerModule(module).registerModule(new OptionalTypes(application))
         .registerModule(new HelperGetters());
   }

@@ -4,10 +4,14 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.codec.BusTypes;
+import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.error.Failures;
+import io.borough.impl.exact.ExactValues;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.DatabindCodec;
 
 /**
  * Encodes the body of a payload into bytes with their kind, and decodes it. For messages between nodes; applications
@@ -97,16 +101,16 @@ public final class BodyCodec {
         return new Encoded(KIND_STRING, "", Codecs.STRING.encode(text));
       }
       if (body instanceof JsonObject json) {
-        return new Encoded(KIND_JSON_OBJECT, "", Codecs.JSON.encode(json));
+        return new Encoded(KIND_JSON_OBJECT, "", bytesOf(json, Codecs.JSON));
       }
       if (body instanceof JsonArray json) {
-        return new Encoded(KIND_JSON_ARRAY, "", Codecs.JSON_ARRAY.encode(json));
+        return new Encoded(KIND_JSON_ARRAY, "", bytesOf(json, Codecs.JSON_ARRAY));
       }
       if (body instanceof JsonText json && (json.isObject() || json.isArray())) {
         return new Encoded(json.isObject() ? KIND_JSON_OBJECT : KIND_JSON_ARRAY, "", json.bytes());
       }
       if (isPlainRecord(body)) {
-        JsonText json = JsonValues.toText(body, body.getClass());
+        JsonText json = JsonValues.toText(body);
         if (json == null || !json.isObject()) {
           throw new IllegalArgumentException("its JSON is no object");
         }
@@ -117,8 +121,14 @@ public final class BodyCodec {
         return new Encoded(KIND_TYPED, typed.type().getName(), typed.encode(body));
       }
       Codec<Object> ofBus = BusBodies.of(body.getClass());
-      return ofBus == null ? encode(BusBodies.asJson(body))
-          : new Encoded(KIND_TYPED, BusTypes.PREFIX + body.getClass().getName(), ofBus.encode(body));
+      if (ofBus != null) {
+        return new Encoded(KIND_TYPED, BusTypes.PREFIX + body.getClass().getName(), ofBus.encode(body));
+      }
+      Encoded tree = encode(BusBodies.asJson(body));
+      if (Json.CODEC instanceof DatabindCodec) {
+        ExactValues.requireParts(body, false);
+      }
+      return tree;
     } catch (RuntimeException e) { // also whatever a user's codec throws
       throw ErrorCode.INVALID_ARGUMENT.failure(body.getClass().getName() + " as body: " + Failures.messageOf(e), e);
     }
@@ -204,6 +214,14 @@ public final class BodyCodec {
     TypedBodies.Registered<?> typed = TypedBodies.ofName(typeName);
     Codec<?> codec = typed != null ? typed.codec() : BusBodies.ofName(typeName);
     return codec == null ? bytes : codec.decode(bytes);
+  }
+
+  /** The mapper of Vert.x would drop the names of the variants within a tree. */
+  private static <T> Buffer bytesOf(T tree, Codec<T> ofVertx) {
+    if (!(Json.CODEC instanceof DatabindCodec) || JsonMappers.isAsRelease14()) {
+      return ofVertx.encode(tree);
+    }
+    return JsonText.of(JacksonObjects.toStored(tree)).bytes(); // Jackson writes more than it reads
   }
 
   /** Returns whether a body is a record without a codec of its own: it is sent as a JSON object. */

@@ -36,7 +36,7 @@ public final class Codecs {
     Objects.requireNonNull(type, "type");
     JsonValues.requireDatabind(type);
     return json(type, value -> {
-      Buffer text = JacksonObjects.toStored(value);
+      Buffer text = JacksonObjects.toStored(value, type);
       ExactValues.of(type).require(value, () -> JacksonObjects.fromStored(text, type));
       return text;
     }, bytes -> JacksonObjects.fromStored(bytes, type));

@@ -24,6 +24,8 @@ import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.codec.OptionalTypes;
 import io.borough.impl.codec.PartsReader;
 import io.borough.impl.codec.StrictScalars;
+import io.borough.impl.codec.sealed.SealedTypes;
+import io.borough.impl.codec.sealed.Unions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -55,6 +57,7 @@ final class JacksonObjects {
   private static final LRUMap<Type, Readers> READERS = new LRUMap<>(64, 2_000);
   private static final LRUMap<Type, PartsReader> PARTS = new LRUMap<>(64, 2_000);
   private static final LRUMap<Type, Writers> WRITERS = new LRUMap<>(64, 2_000);
+  private static final LRUMap<Class<?>, Storing> STORING = new LRUMap<>(64, 2_000);
 
   /** The readers of a type. They are kept, because making one copies the mapper's settings several times. */
   private record Readers(ObjectMapper mapper, ObjectReader sent, ObjectReader stored) {
@@ -77,11 +80,26 @@ final class JacksonObjects {
       Writers known = WRITERS.get(type);
       if (known == null || known.mapper != mapper) {
         JavaType declared = mapper.constructType(type);
-        ObjectWriter plain =
-            DecimalsAsText.enable(mapper.writer(), declared).without(SerializationFeature.INDENT_OUTPUT);
+        ObjectWriter plain = DecimalsAsText.enable(SealedTypes.declaring(mapper.writer(), declared), declared)
+            .without(SerializationFeature.INDENT_OUTPUT);
         known = new Writers(mapper, declared, plain,
             plain.with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).withoutFeatures(FAIL_ON_INCOMPARABLE_KEYS));
         WRITERS.put(type, known);
+      }
+      return known;
+    }
+  }
+
+  /** The writer of what is stored as a declared class. The union is null unless that class is one. */
+  private record Storing(ObjectMapper mapper, ObjectWriter writer, JavaType union) {
+    static Storing of(Class<?> type) {
+      ObjectMapper mapper = JsonMappers.current();
+      Storing known = STORING.get(type);
+      if (known == null || known.mapper != mapper) {
+        JavaType declared = mapper.constructType(type);
+        known = new Storing(mapper, SealedTypes.declaring(mapper.writer(), declared),
+            new Unions(mapper).isUnion(type) ? declared : null);
+        STORING.put(type, known);
       }
       return known;
     }
@@ -116,7 +134,18 @@ final class JacksonObjects {
         : type instanceof JavaType resolved && resolved.isJavaLangObject();
   }
 
-  /** Writes an object as it is stored: as its own class, with decimals as numbers. */
+  /** Writes an object as {@link #toStored(Object)} does, but a variant has its name only if the class needs it. */
+  static Buffer toStored(Object value, Class<?> declared) {
+    Storing storing = Storing.of(declared);
+    try {
+      return Buffer.buffer(storing.writer.writeValueAsBytes(storing.union == null ? value
+          : new Declared(value, new Usage(storing.mapper, storing.union, value.getClass()))));
+    } catch (IOException | StackOverflowError e) {
+      throw refused(e);
+    }
+  }
+
+  /** Writes an object as it is stored where nothing is declared: as its own class, with decimals as numbers. */
   static Buffer toStored(Object value) {
     try {
       return Buffer.buffer(JsonMappers.current().writeValueAsBytes(value));

@@ -2,7 +2,7 @@ package io.borough.impl.encoding;
 
 import io.borough.codec.Codec;
 import io.borough.impl.codec.DataObjects;
-import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.sealed.Undeclared;
 import io.borough.impl.exact.ExactValues;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
@@ -35,6 +35,11 @@ public final class JsonValues {
   public static JsonText toText(Object value, Type type) {
     byte[] json = write(value, type, false);
     return Arrays.equals(json, NULL) ? null : join(List.of(json));
+  }
+
+  /** Converts an object for which no type is declared, as {@link #toText(Object, Type)} does for its class. */
+  public static JsonText toText(Object value) {
+    return Undeclared.encode(() -> toText(value, value instanceof Buffer ? Buffer.class : value.getClass()));
   }
 
   /**
@@ -85,9 +90,7 @@ public final class JsonValues {
       return write(DataObjects.toJson(value, type), Object.class, sorted);
     }
     byte[] json = JacksonObjects.toSent(value, type, sorted);
-    if (JsonMappers.isAsRelease14()) {
-      return json; // it is only compared
-    } else if (JacksonObjects.isUntyped(type)) {
+    if (JacksonObjects.isUntyped(type)) {
       ExactValues.requireParts(value, false);
     } else {
       ExactValues.of(type).requireIfReadable(value, () -> JacksonObjects.decode(Buffer.buffer(json), type));

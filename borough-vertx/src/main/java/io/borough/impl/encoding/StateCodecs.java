@@ -1,6 +1,7 @@
 package io.borough.impl.encoding;
 
 import io.borough.codec.Codec;
+import io.borough.impl.codec.sealed.Undeclared;
 import io.borough.impl.exact.ExactValues;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
@@ -44,7 +45,7 @@ public final class StateCodecs {
    */
   public static <T> Codec<T> of(Class<T> type) {
     CHECKED.get(type);
-    return new StateJson<>(type, JacksonObjects::toStored);
+    return new StateJson<>(type, value -> JacksonObjects.toStored(value, type));
   }
 
   /**
@@ -65,6 +66,11 @@ public final class StateCodecs {
       ExactValues.requireParts(value, true);
       return text;
     }, text -> JacksonObjects.fromStored(text, type));
+  }
+
+  /** Encodes the value of a view's row by the codec of its class. A variant of a sealed type keeps its name. */
+  public static <T> Buffer encodeErased(Codec<T> codec, T value) {
+    return Undeclared.encode(() -> codec.encode(value));
   }
 
   /**

@@ -79,7 +79,7 @@ public final class ExactValues {
    * @param reader reads the value's JSON
    */
   public void require(Object value, Callable<Object> reader) {
-    if (!isProved(value)) {
+    if (!isProved(value) && !JsonMappers.isAsRelease14()) { // the former bytes are only compared
       requireClass();
       ValueComparison.check(type.toCanonical(), value, readBack(reader));
     }

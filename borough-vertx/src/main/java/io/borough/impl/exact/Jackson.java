@@ -7,8 +7,11 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
-import java.util.ArrayList;
+import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
+import io.borough.impl.codec.sealed.SealedTypes;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** The questions to Jackson that the inspections of this package share. */
 final class Jackson {
@@ -34,20 +37,22 @@ final class Jackson {
   }
 
   /** Returns the concrete classes that Jackson knows for a type whose values name their class. */
-  static List<JavaType> variantsOf(ObjectMapper mapper, JavaType type) {
+  static List<JavaType> variantsOf(ObjectMapper mapper, JavaType type, TypeDeserializer names) {
     DeserializationConfig config = mapper.getDeserializationConfig();
-    List<JavaType> variants = new ArrayList<>();
-    for (NamedType each : config.getSubtypeResolver()
-        .collectAndResolveSubtypesByClass(config, config.introspectClassAnnotations(type).getClassInfo())) {
-      if (type.isTypeOrSuperTypeOf(each.getType()) && !type.isJavaLangObject()) {
-        try {
-          variants.add(mapper.getTypeFactory().constructSpecializedType(type, each.getType()));
-        } catch (IllegalArgumentException e) {
-          continue; // a variant of other type arguments is no value of this type
-        }
-      }
+    Map<String, Class<?>> ofUnion = SealedTypes.variantsOf(names);
+    Stream<Class<?>> classes = ofUnion != null ? ofUnion.values().stream() : config.getSubtypeResolver()
+        .collectAndResolveSubtypesByClass(config, config.introspectClassAnnotations(type).getClassInfo()).stream()
+        .map(NamedType::getType);
+    return classes.distinct().filter(each -> type.isTypeOrSuperTypeOf(each) && !type.isJavaLangObject())
+        .flatMap(each -> specialized(mapper, type, each)).filter(each -> !each.isAbstract() || each.isEnumType())
+        .toList();
+  }
+
+  private static Stream<JavaType> specialized(ObjectMapper mapper, JavaType type, Class<?> variant) {
+    try {
+      return Stream.of(mapper.getTypeFactory().constructSpecializedType(type, variant));
+    } catch (IllegalArgumentException e) { // a variant with other type arguments is no value of this type
+      return Stream.empty();
     }
-    variants.removeIf(each -> each.isAbstract() && !each.isEnumType());
-    return variants;
   }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import io.borough.impl.codec.sealed.SealedTypes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
@@ -64,7 +65,7 @@ final class LosslessClasses {
       reading.add(codeOf(creators.getWithArgsCreator()));
     }
     reader.properties().forEachRemaining(each -> {
-      if (!(each instanceof CreatorProperty)) {
+      if (!(each instanceof CreatorProperty) && !SealedTypes.isName(each)) {
         reading.add(codeOf(each.getMember()));
       }
     });

@@ -128,7 +128,7 @@ final class Proofs {
     Map<Class<?>, Proof> variants = new HashMap<>();
     if (writer != null && writer.getTypeInclusion() == JsonTypeInfo.As.PROPERTY && writer.getTypeIdResolver() != null
         && isStandard(writer.getTypeIdResolver())) {
-      for (JavaType variant : Jackson.variantsOf(mapper, type)) {
+      for (JavaType variant : Jackson.variantsOf(mapper, type, reader)) {
         String name = writer.getTypeIdResolver().idFromValueAndType(null, variant.getRawClass());
         JavaType named = name == null ? null : reader.getTypeIdResolver().typeFromId(reading, name);
         if (named != null && named.hasRawClass(variant.getRawClass()) && config.introspect(variant).findProperties()

@@ -89,7 +89,7 @@ public final class ReadableTypes {
         : reading.findContextualValueDeserializer(type, property);
     TypeDeserializer typeIds = type.getTypeHandler() != null ? type.getTypeHandler()
         : reading.getFactory().findTypeDeserializer(reading.getConfig(), type);
-    visit(type, deserializer, typeIds, property);
+    visit(type, deserializer, typeIds == null ? null : typeIds.forProperty(property), property);
   }
 
   private void visit(JavaType type, JsonDeserializer<?> wrapped, TypeDeserializer typeIds, BeanProperty property)
@@ -104,7 +104,7 @@ public final class ReadableTypes {
           + " @JsonSubTypes, or its only class by @JsonDeserialize(as = ...)");
     } else if (typeIds != null) {
       if (lossless && unions.size() < Jackson.MAX_TYPES && unions.add(type)) {
-        for (JavaType variant : Jackson.variantsOf(mapper, type)) {
+        for (JavaType variant : Jackson.variantsOf(mapper, type, typeIds)) {
           visit(variant, reading.findContextualValueDeserializer(variant, property), null, property);
         }
       }

@@ -32,6 +32,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.sealed.SealedTypes;
 import io.borough.impl.schema.Shape.Cases;
 import io.borough.impl.schema.Shape.Constants;
 import io.borough.impl.schema.Shape.Container;
@@ -145,6 +146,9 @@ final class JsonShapes {
       }
       TypeDeserializer typeIds = type.getTypeHandler() != null ? type.getTypeHandler()
           : reading.getFactory().findTypeDeserializer(config, type);
+      if (typeIds != null && SealedTypes.variantsOf(typeIds) != null && SealedTypes.hasOwnForm(field)) {
+        typeIds = null;
+      }
       return typeIds != null && !type.isContainerType() ? cases(type, typeIds, field, place)
           : unmarked(type, reader, field, place);
     } catch (JsonMappingException e) {
@@ -305,6 +309,7 @@ final class JsonShapes {
     bean.creatorProperties().forEachRemaining(each -> properties.putIfAbsent(each.getName(), each));
     properties.keySet().removeAll(ignoredOf(bean.getValueType(), field));
     return properties.values().stream()
+        .filter(each -> !SealedTypes.isName(each))
         .filter(each -> !each.isIgnorable() && !each.isInjectionOnly() && unwrapperOf(each.getMember()) == null)
         .toList();
   }
@@ -372,6 +377,9 @@ final class JsonShapes {
   }
 
   private Map<String, Class<?>> subtypesOf(JavaType type, TypeDeserializer typeIds, BeanProperty field) {
+    if (SealedTypes.variantsOf(typeIds) != null) {
+      return new TreeMap<>(SealedTypes.variantsOf(typeIds));
+    }
     SubtypeResolver resolver = config.getSubtypeResolver();
     List<NamedType> listed = new ArrayList<>(field == null || field.getMember() == null
         ? resolver.collectAndResolveSubtypesByTypeId(config, classOf(type))

@@ -54,7 +54,7 @@ final class BusArguments {
     if (body == null) {
       return null;
     } else if (!(body instanceof JsonText || body instanceof JsonObject || body instanceof JsonArray)) {
-      return JsonValues.toText(body, body instanceof Buffer ? Buffer.class : body.getClass());
+      return JsonValues.toText(body);
     }
     JsonText json = body instanceof JsonText text ? text : JsonText.of(BodyCodec.encode(body).bytes());
     Overload single = overloads.stream().filter(each -> each.types().size() == 1).findAny().orElse(null);

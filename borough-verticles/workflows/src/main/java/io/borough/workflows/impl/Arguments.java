@@ -78,7 +78,7 @@ public record Arguments(String partition, Buffer json, String digest, Source sou
 
   /**
    * Has a value of an unknown type encoded as an argument, which is an object or an array of one value. A codec of
-   * {@code Object} would warn that it cannot read the value back, and so fail a test in the strict mode.
+   * {@code Object} would refuse it, because it cannot read the value back as its class.
    */
   private interface Encoder {
     Future<Void> encode(Object value);

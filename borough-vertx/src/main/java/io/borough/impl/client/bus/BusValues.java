@@ -51,7 +51,7 @@ final class BusValues {
       BodyCodec.contentType(body);
       return body;
     } catch (IllegalArgumentException noCodec) {
-      return body instanceof Collection<?> items ? new ArrayList<>(items) : JsonValues.toText(body, body.getClass());
+      return body instanceof Collection<?> items ? new ArrayList<>(items) : JsonValues.toText(body);
     }
   }
 

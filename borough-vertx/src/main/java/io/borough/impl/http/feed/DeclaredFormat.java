@@ -5,6 +5,7 @@ import io.borough.Change.Kind;
 import io.borough.ChangeOptions;
 import io.borough.codec.Codec;
 import io.borough.impl.client.feed.DeclaredFeed;
+import io.borough.impl.codec.sealed.Undeclared;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.error.Failures;
@@ -82,7 +83,8 @@ final class DeclaredFormat<K, V> extends ChangeFormat {
       return null;
     }
     Type declared = StateCodecs.typeOf(codec); // an application's codec names no type
-    Buffer line = JsonValues.toLine(object, declared != null ? declared : object.getClass());
+    Buffer line = declared != null ? JsonValues.toLine(object, declared)
+        : Undeclared.encode(() -> JsonValues.toLine(object, object.getClass()));
     return line.slice(0, line.length() - 1);
   }
 }
