@@ -81,19 +81,21 @@ public final class JsonValues {
     return Buffer.buffer("[" + String.join(",", Arrays.copyOf(all, count)) + "]");
   }
 
-  private static byte[] write(Object value, Type type, boolean sorted) {
+  private static byte[] write(Object value, Type type, boolean isArgument) {
     if (value == null) {
       return NULL;
     }
     requireDatabind(type);
     if (OwnJson.isUsedFor(type)) {
-      return write(DataObjects.toJson(value, type), Object.class, sorted);
+      return write(DataObjects.toJson(value, type), Object.class, isArgument);
     }
-    byte[] json = JacksonObjects.toSent(value, type, sorted);
+    byte[] json = JacksonObjects.toSent(value, type, isArgument);
     if (JacksonObjects.isUntyped(type)) {
       ExactValues.requireParts(value, false);
+    } else if (isArgument) {
+      ExactValues.of(type).require(value, () -> JacksonObjects.decode(Buffer.buffer(json), type));
     } else {
-      ExactValues.of(type).requireIfReadable(value, () -> JacksonObjects.decode(Buffer.buffer(json), type));
+      ExactValues.of(type).requireUnlessOneWay(value, () -> JacksonObjects.decode(Buffer.buffer(json), type));
     }
     return json;
   }

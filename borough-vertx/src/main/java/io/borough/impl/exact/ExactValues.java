@@ -3,6 +3,8 @@ package io.borough.impl.exact;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.util.LRUMap;
 import io.borough.impl.codec.JsonMappers;
 import java.lang.reflect.Type;
@@ -85,10 +87,22 @@ public final class ExactValues {
     }
   }
 
-  /** Checks as {@link #require} does, unless no value of the class can be read: it is then meant for HTTP clients. */
-  public void requireIfReadable(Object value, Callable<Object> reader) {
-    if (isReadable) {
-      require(value, reader);
+  /**
+   * Checks a result or a body as {@link #require} does, unless only HTTP clients can read its form: its class has no
+   * creator, has a serializer without a deserializer, or has raw JSON.
+   */
+  public void requireUnlessOneWay(Object value, Callable<Object> reader) {
+    try {
+      if (isReadable) {
+        require(value, reader);
+      }
+    } catch (IllegalArgumentException e) {
+      JsonMappingException failure = mappingFailureOf(e);
+      boolean isOneWay = e instanceof ChangedValue changed ? changed.isOfRawValue()
+          : failure instanceof MismatchedInputException && !(failure instanceof InvalidTypeIdException);
+      if (!isOneWay) {
+        throw e;
+      }
     }
   }
 
@@ -129,16 +143,18 @@ public final class ExactValues {
   }
 
   private void requireOwn(Object value, boolean stored) {
-    if (!isReadable && !stored) {
-      return;
-    } else if (type.getRawClass().getTypeParameters().length == 0 || type.isMapLikeType()) {
-      require(value, () -> mapper.readValue(mapper.writerFor(type).writeValueAsBytes(value), type));
-      return;
-    } else if (isReadable) { // otherwise the bound of a type parameter may be at fault
-      requireClass();
+    Callable<Object> reader = () -> mapper.readValue(mapper.writerFor(type).writeValueAsBytes(value), type);
+    if (type.getRawClass().getTypeParameters().length > 0 && !type.isMapLikeType()) {
+      if (isReadable) { // otherwise the bound of a type parameter may be at fault
+        requireClass();
+      }
+      StateField.of(value.getClass()).stream().filter(StateField::inJson)
+          .forEach(field -> requireParts(field.in(value), stored));
+    } else if (stored) {
+      require(value, reader);
+    } else {
+      requireUnlessOneWay(value, reader);
     }
-    StateField.of(value.getClass()).stream().filter(StateField::inJson)
-        .forEach(field -> requireParts(field.in(value), stored));
   }
 
   private Object readBack(Callable<Object> reader) {
@@ -149,11 +165,15 @@ public final class ExactValues {
     }
   }
 
+  private static JsonMappingException mappingFailureOf(Throwable failure) {
+    return failure instanceof JsonMappingException mapping ? mapping
+        : failure.getCause() == null ? null : mappingFailureOf(failure.getCause());
+  }
+
   /** Returns the innermost field that a failure names. */
   private String placeOf(Throwable failure) {
     String place = type.toCanonical();
-    if ((failure instanceof JsonMappingException ? failure : failure.getCause())
-        instanceof JsonMappingException mapping) {
+    if (mappingFailureOf(failure) instanceof JsonMappingException mapping) {
       for (JsonMappingException.Reference step : mapping.getPath()) {
         Object from = step.getFrom();
         if (from != null && step.getFieldName() != null && !(from instanceof Map<?, ?>)) {

@@ -21,7 +21,7 @@ import java.util.Set;
  * A field that holds a part of its class's state: it is neither transient nor excluded by an annotation.
  *
  * @param name with that of its class
- * @param inJson whether Jackson writes a property of this name
+ * @param inJson whether Jackson writes a property of this name, or the whole object as one value
  */
 record StateField(Field field, String name, boolean inJson) {
   static final String REMEDY = "mark it @JsonProperty, or transient if it is a cache";
@@ -47,6 +47,9 @@ record StateField(Field field, String name, boolean inJson) {
     Set<String> ignored = new HashSet<>();
     try {
       writing.findProperties().forEach(property -> inJson.add(property.getInternalName()));
+      if (writing.findJsonValueAccessor() != null) {
+        writing.getClassInfo().fields().forEach(each -> inJson.add(each.getName()));
+      }
       reading.findProperties(); // collects the ignored names
       ignored.addAll(reading.getIgnoredPropertyNames());
     } catch (IllegalArgumentException | IllegalStateException e) {

@@ -1,5 +1,6 @@
 package io.borough.impl.exact;
 
+import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -268,6 +269,7 @@ final class ValueComparison {
 
   private void refuse(String difference) {
     throw new ChangedValue(place() + " "
-        + (isInJson() ? difference : "is not restored from the JSON: " + StateField.REMEDY));
+        + (isInJson() ? difference : "is not restored from the JSON: " + StateField.REMEDY),
+        field != null && field.field().isAnnotationPresent(JsonRawValue.class));
   }
 }

@@ -3,6 +3,7 @@ package io.borough.impl.service;
 import io.borough.ItemStream;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.error.Failures;
 import io.borough.impl.payload.JsonLines;
@@ -20,13 +21,22 @@ public final class ServiceReplies {
   @SuppressWarnings("unchecked") // the interface says that it is a stream of Buffers
   static Payload write(ServiceOperation operation, Object value) {
     if (!operation.streams() || value == null) {
-      return Payload.of(JsonValues.toText(value, operation.result()));
+      return Payload.of(jsonOf(operation, value));
     } else if (operation.item() == Buffer.class) {
       return Payload.of(null).stream(STREAM, (ReadStream<Buffer>) asStream(value));
     }
     Payload reply = Payload.of(null).stream(STREAM, JsonLines.write(asStream(value), operation.item()));
     reply.headers().set(HttpHeaders.CONTENT_TYPE, JsonLines.CONTENT_TYPE);
     return reply;
+  }
+
+  private static JsonText jsonOf(ServiceOperation operation, Object result) {
+    try {
+      return JsonValues.toText(result, operation.result());
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "the result of " + operation.method().getName() + " cannot be sent: " + Failures.messageOf(e), e);
+    }
   }
 
   /** Returns a result of one of the {@link StreamTypes} as a read stream. */

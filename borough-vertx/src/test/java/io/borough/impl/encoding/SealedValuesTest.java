@@ -143,11 +143,8 @@ class SealedValuesTest {
 
   @Test
   void aVariantHasItsNameWhereNothingIsDeclared() {
-    record Loose(Object any) {}
-
     Map<Object, String> bodies = Map.of(ACTIVE, "%", List.of(ACTIVE), "[%]", Map.of("a", ACTIVE), "{\"a\":%}",
-        JsonObject.of("b", JsonArray.of(ACTIVE)), "{\"b\":[%]}", new Loose(ACTIVE), "{\"any\":%}", new Box<>(ACTIVE),
-        "{\"content\":%}");
+        JsonObject.of("b", JsonArray.of(ACTIVE)), "{\"b\":[%]}", new Box<>(ACTIVE), "{\"content\":%}");
     bodies.forEach((body, json) -> {
       assertThat(sent(body)).isEqualTo(json.replace("%", NAMED));
       assertThat(JsonMappers.asRelease14(() -> sent(body))).isEqualTo(json.replace("%", BARE));

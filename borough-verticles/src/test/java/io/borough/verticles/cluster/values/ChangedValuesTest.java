@@ -11,6 +11,8 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Value;
@@ -179,6 +181,19 @@ public class ChangedValuesTest {
       this.net = net;
       this.tax = tax;
     }
+  }
+
+  record Label(@JsonSerialize(converter = Words.class) Key key) {}
+
+  static final class Words extends StdConverter<Key, List<String>> {
+    @Override
+    public List<String> convert(Key key) {
+      return List.of(key.city());
+    }
+  }
+
+  interface Printer {
+    Future<Void> print(Label label);
   }
 
   interface Archive {
@@ -375,6 +390,14 @@ public class ChangedValuesTest {
     node.borough().turns("Bill", turn -> Future.succeededFuture(Payload.of(bill)));
     assertThat(node.post("Bill", "").body()).isEqualTo("{\"receipt\":{\"net\":5,\"tax\":1}}");
     assertThatThrownBy(() -> Codec.of(Bill.class).encode(bill)).hasMessageContainingAll("Receipt", "@JsonCreator");
+  }
+
+  @Test
+  void aFormThatJavaCannotReadIsSentAsAReplyAndIsNoArgument() {
+    node.borough().turns("Label", turn -> Future.succeededFuture(Payload.of(new Label(new Key("x")))));
+    assertThat(node.post("Label", "").body()).isEqualTo("{\"key\":[\"x\"]}");
+    assertThat(failure(node.borough().service(Printer.class, "Label").print(new Label(new Key("x")))))
+        .hasMessageContaining("Label.key cannot be read");
   }
 
   @Test

@@ -131,7 +131,7 @@ public class ServiceInterfacesTest {
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
   @JsonSubTypes(@JsonSubTypes.Type(Cash.class))
-  sealed interface Payment {}
+  interface Payment {}
 
   record Cash(long cents) implements Payment {}
 
@@ -240,7 +240,7 @@ public class ServiceInterfacesTest {
     assertThat(node.call(Loans.class, "keep", "{\"from\":\"2023-02-29\"}").body()).contains("UNREADABLE_ARGUMENTS");
   }
 
-  sealed interface Outcome permits Paid {}
+  interface Outcome {}
 
   record Paid(long cents) implements Outcome {}
 
@@ -281,7 +281,7 @@ public class ServiceInterfacesTest {
     Future<T> fetch();
   }
 
-  interface Sealed {
+  interface Open {
     Future<Outcome> fetch();
   }
 
@@ -314,7 +314,7 @@ public class ServiceInterfacesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"Sealed,$Outcome", "NoConstructor,$Pair", "Nested,$Outcome", "Items,$Pair", "NoSubtypes,$Unlisted",
+  @CsvSource({"Open,$Outcome", "NoConstructor,$Pair", "Nested,$Outcome", "Items,$Pair", "NoSubtypes,$Unlisted",
       "Keys,$User", "Formats,jsr310", "OnlyFromText,$Name", "NoProperties,$Hidden", "Argument,Runnable"})
   void whatCannotWorkIsRefusedAtDeploymentByMethodAndType(String service, String type) throws ClassNotFoundException {
     Class<?> refused = Class.forName(ServiceInterfacesTest.class.getName() + "$" + service);
@@ -323,7 +323,7 @@ public class ServiceInterfacesTest {
     assertThat(refusal).hasMessageContainingAll(service, "fetch", type);
   }
 
-  static final class SealedActor extends ServiceActor implements Sealed {
+  static final class OpenActor extends ServiceActor implements Open {
     @Override
     public Future<Outcome> fetch() {
       turn().put(KEY, KEY);
@@ -334,8 +334,8 @@ public class ServiceInterfacesTest {
   /** A supplier of actors does not tell their interface, so deployActor cannot refuse it. */
   @Test
   void aCallWhoseResultTheCallerCannotReadIsNotSent() {
-    await(node.borough().deployActor("by-class", SealedActor::new, new DeploymentOptions()));
-    assertThat(failure(node.borough().service(Sealed.class, "by-class").fetch()).code())
+    await(node.borough().deployActor("by-class", OpenActor::new, new DeploymentOptions()));
+    assertThat(failure(node.borough().service(Open.class, "by-class").fetch()).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(await(node.borough().partition("by-class").get(KEY))).isNull();
   }
@@ -357,7 +357,7 @@ public class ServiceInterfacesTest {
   record Nothing() {}
 
   interface Unusual {
-    Future<Tree> tree(Id id, Name name, Hidden hidden, Nothing nothing);
+    Future<Tree> tree(Id id, Name name, Nothing nothing);
 
     Future<Object> any(Object any, Number number, JsonNode tree, JsonObject object, JsonArray array, Buffer bytes);
 

@@ -231,8 +231,9 @@ public class ServiceValuesTest {
 
   @Test
   void aDecimalWithoutADeclaredTypeStaysANumber() {
-    assertThat(await(desk.untyped(Map.of("short", new BigDecimal("1.5"), "long", LONG_DECIMAL))))
+    assertThat(await(desk.untyped(Map.of("short", 1.5, "long", LONG_DECIMAL))))
         .isEqualTo(Map.of("short", 1.5, "long", LONG_DECIMAL));
+    assertThat(failure(desk.untyped(Map.of("short", new BigDecimal("1.50"))))).hasMessageContaining("Double");
   }
 
   @Test
