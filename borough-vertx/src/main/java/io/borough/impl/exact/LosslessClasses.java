@@ -1,5 +1,7 @@
 package io.borough.impl.exact;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -7,6 +9,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import io.borough.impl.codec.sealed.SealedTypes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -69,10 +72,11 @@ final class LosslessClasses {
         reading.add(codeOf(each.getMember()));
       }
     });
-    AnnotatedMember anySetter = mapper.getDeserializationConfig().introspect(type).findAnySetterAccessor();
-    if (anySetter != null) {
-      reading.add(codeOf(anySetter));
-    }
+    BeanDescription description = mapper.getDeserializationConfig().introspect(type);
+    Stream.concat(Stream.ofNullable(description.findAnySetterAccessor()), description.findProperties().stream()
+            .map(BeanPropertyDefinition::getNonConstructorMutator)
+            .filter(each -> each != null && each.hasAnnotation(JsonUnwrapped.class))) // which the reader does not list
+        .forEach(each -> reading.add(codeOf(each)));
     List<MemberCode> writing = new ArrayList<>();
     writer.properties().forEachRemaining(each -> writing.add(codeOf(each.getMember())));
     for (StateField field : StateField.find(mapper, type.getRawClass())) {

@@ -1,7 +1,9 @@
 package io.borough.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.ValueDeclaration;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.HttpApi;
@@ -9,6 +11,8 @@ import io.borough.verticles.net.FreePorts;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
+import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,6 +67,27 @@ class SpringExampleTest {
       assertThat(entries.stream().map(Object::toString))
           .contains("BOOT-INF/lib/vertx-core-" + Poms.text(Poms.ROOT, "/project/properties/vertx.version") + ".jar")
           .noneMatch(name -> name.contains("hazelcast"));
+    }
+  }
+
+  @Test
+  void aClassWithAnAnnotationOfSpringsJacksonIsRefused() throws Exception {
+    Path jackson3 = folder.resolve("jackson-databind.jar");
+    try (JarFile entries = new JarFile(jar.toFile())) {
+      Files.copy(entries.getInputStream(entries.stream().filter(each -> each.getName().contains("jackson-databind-3"))
+          .findAny().orElseThrow()), jackson3);
+    }
+    Path source = Files.writeString(folder.resolve("Price.java"), """
+        @tools.jackson.databind.annotation.JsonNaming(
+            tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy.class)
+        record Price(long priceCents) {}
+        """);
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-cp", jackson3.toString(), "-nowarn",
+        source.toString())).isZero();
+    try (URLClassLoader loader = new URLClassLoader(new URL[] {folder.toUri().toURL(), jackson3.toUri().toURL()})) {
+      Class<?> price = loader.loadClass("Price");
+      assertThatThrownBy(() -> ValueDeclaration.of("price", price, null))
+          .hasMessageContainingAll("Price", "Jackson 3", "com.fasterxml.jackson.databind.annotation.JsonNaming");
     }
   }
 
