@@ -3,6 +3,7 @@ package io.borough.impl.exact;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeModel;
 import java.lang.classfile.Instruction;
 import java.lang.classfile.MethodModel;
@@ -24,6 +25,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +42,8 @@ import java.util.Set;
 record MemberCode(Set<String> fields, Map<Integer, String> assigned, boolean isPlain) {
   private static final MemberCode UNKNOWN = new MemberCode(null, Map.of(), false);
   private static final int ASSIGNMENT = 3; // loads this, loads the parameter, and puts the field
+  private static final Set<String> REPEATABLE = Set.of("java/util/List.copyOf", "java/util/Set.copyOf",
+      "java/util/Map.copyOf", "java/lang/String.strip", "java/lang/String.trim");
   private static final ClassValue<Map<String, MemberCode>> OF_CLASS = new ClassValue<>() {
     @Override
     protected Map<String, MemberCode> computeValue(Class<?> type) {
@@ -80,8 +84,13 @@ record MemberCode(Set<String> fields, Map<Integer, String> assigned, boolean isP
   }
 
   private static MemberCode inspect(Class<?> type, MethodModel method, CodeModel body) {
-    List<Instruction> code = body.elementStream().filter(Instruction.class::isInstance).map(Instruction.class::cast)
-        .toList();
+    boolean isOfRecord = type.isRecord() && method.methodName().equalsString(ConstantDescs.INIT_NAME);
+    List<Instruction> code = new ArrayList<>();
+    for (CodeElement each : body) {
+      if (each instanceof Instruction instruction && !(isOfRecord && removeRepeatable(code, instruction))) {
+        code.add(instruction);
+      }
+    }
     Map<Integer, Integer> parameters = unchangedParameters(method, code);
     Set<String> fields = new HashSet<>();
     Set<String> computed = new HashSet<>();
@@ -117,6 +126,22 @@ record MemberCode(Set<String> fields, Map<Integer, String> assigned, boolean isP
     }
     assigned.values().removeAll(computed);
     return new MemberCode(delegates ? null : Set.copyOf(fields), Map.copyOf(assigned), explained == code.size());
+  }
+
+  /**
+   * Removes a statement such as {@code tags = List.copyOf(tags)} at its last instruction. Each object of a record has
+   * passed it, and a second pass changes nothing.
+   */
+  private static boolean removeRepeatable(List<Instruction> code, Instruction last) {
+    int size = code.size();
+    boolean isRepeatable = last instanceof StoreInstruction store && size >= 2
+        && code.get(size - 2) instanceof LoadInstruction load && load.slot() == store.slot()
+        && code.getLast() instanceof InvokeInstruction call
+        && REPEATABLE.contains(call.owner().name().stringValue() + "." + call.name().stringValue());
+    if (isRepeatable) {
+      code.subList(size - 2, size).clear();
+    }
+    return isRepeatable;
   }
 
   /** Returns the indexes of the parameters that the code never assigns, by their slots. */

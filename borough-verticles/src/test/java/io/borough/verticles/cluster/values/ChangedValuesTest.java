@@ -110,7 +110,14 @@ public class ChangedValuesTest {
     }
   }
 
-  record Order(List<Checked> lines, Map<DayOfWeek, Optional<Checked>> byDay, Box<Checked> boxed, Order next) {}
+  sealed interface Sale {}
+
+  record Order(List<Checked> lines, Map<DayOfWeek, Optional<Checked>> byDay, Box<Checked> boxed, Sale next)
+      implements Sale {
+    Order {
+      lines = List.copyOf(lines);
+    }
+  }
 
   static class Animal {
     public String name;
