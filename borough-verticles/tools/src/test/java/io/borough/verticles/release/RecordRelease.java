@@ -22,8 +22,9 @@ import java.util.stream.Stream;
  *
  * <p>The backups and exports that the program leaves beside its data folder become {@code files.zip}.
  *
- * <p>{@code table-commands.txt}, {@code cluster/Program.java} and each {@code programs/NAME/Program.java} are further
- * parts. A part that the folder has recorded is left as it is, so a program can be added to an earlier release.
+ * <p>{@code table-commands.txt}, {@code cluster/Program.java}, {@code forms/Program.java} and each
+ * {@code programs/NAME/Program.java} are further parts. A part that the folder has recorded is left as it is, so a
+ * program can be added to an earlier release.
  */
 public final class RecordRelease {
   /** Without the variable, the JVM's timed waits return at once. */
@@ -52,6 +53,9 @@ public final class RecordRelease {
       if (release.cluster().has("Program.java") && !release.cluster().has("data.txt")) {
         recordCluster(release.cluster(), work.resolve("cluster"));
       }
+      if (release.forms().has("Program.java") && !release.forms().has("data.txt")) {
+        recordForms(release.forms(), work.resolve("forms"));
+      }
       for (Release program : release.programs()) {
         if (!program.has("results.txt")) {
           recordResults(program, work.resolve("programs").resolve(program.toString()));
@@ -69,28 +73,44 @@ public final class RecordRelease {
     Facts.ofErrorCodes().write(release.file("errors.txt"));
     try (ReleasedProgram program = new ReleasedProgram(release)) {
       program.values().write(release.file("values.txt"));
-      Path writing = work.resolve("writing-data");
-      writeFolder(release, writing, "data.zip", List.of(), "writeFirst", "writeLast");
-      if (Files.exists(writing.resolve(Release.FILES))) {
-        Zips.pack(writing.resolve(Release.FILES), release.file("files.zip"));
-      }
-      program.start(release.unpack(work.resolve("opened")));
-      program.read("read").write(release.file("data.txt"));
+      recordData(release, program, work);
       GatewayFacts gateway = program.gateway();
       gateway.responses(release.script("requests.txt")).write(release.file("responses.txt"));
       gateway.outputs(COMMANDS, release.script("commands.txt")).write(release.file("outputs.txt"));
       gateway.metrics().write(release.file("metrics.txt"));
+      recordBackupAndReplies(release, program, work);
+    }
+  }
+
+  private static void recordForms(Release forms, Path work) throws Exception {
+    try (ReleasedProgram program = new ReleasedProgram(forms)) {
+      recordData(forms, program, work);
+      recordBackupAndReplies(forms, program, work);
+    }
+  }
+
+  /** Leaves the program's node running. */
+  private static void recordData(Release release, ReleasedProgram program, Path work) throws Exception {
+    Path writing = work.resolve("writing-data");
+    writeFolder(release, writing, "data.zip", List.of(), "writeFirst", "writeLast");
+    if (Files.exists(writing.resolve(Release.FILES))) {
+      Zips.pack(writing.resolve(Release.FILES), release.file("files.zip"));
+    }
+    program.start(release.unpack(work.resolve("opened")));
+    program.read("read").write(release.file("data.txt"));
+  }
+
+  private static void recordBackupAndReplies(Release release, ReleasedProgram program, Path work) throws Exception {
+    program.stop();
+    if (release.hasFiles()) {
+      program.start(release.restore(COMMANDS, work.resolve("restored")));
+      program.read("readRestored").write(release.file("restored.txt"));
       program.stop();
-      if (release.hasFiles()) {
-        program.start(release.restore(COMMANDS, work.resolve("restored")));
-        program.read("readRestored").write(release.file("restored.txt"));
-        program.stop();
-      }
-      if (program.storesReplies()) {
-        writeFolder(release, work.resolve("writing-reply"), "reply.zip", CLOCK_AHEAD, "writeReply");
-        program.start(Zips.unpack(release.file("reply.zip"), work.resolve("reply")));
-        program.read("readReply").write(release.file("reply.txt"));
-      }
+    }
+    if (program.storesReplies()) {
+      writeFolder(release, work.resolve("writing-reply"), "reply.zip", CLOCK_AHEAD, "writeReply");
+      program.start(Zips.unpack(release.file("reply.zip"), work.resolve("reply")));
+      program.read("readReply").write(release.file("reply.txt"));
     }
   }
 

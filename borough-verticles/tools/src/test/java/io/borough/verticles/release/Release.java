@@ -64,6 +64,11 @@ record Release(Path folder) {
     return new Release(file("cluster"));
   }
 
+  /** Returns the record of the program that stores each form of a value. It may not exist. */
+  Release forms() {
+    return new Release(file("forms"));
+  }
+
   /** Returns the records of the small programs that hold the release's behaviour, in the order of their names. */
   List<Release> programs() throws IOException {
     if (!has("programs")) {
