@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.request.RequestHeads;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.client.write.Overlay;
 import io.borough.impl.command.Command;
@@ -44,6 +45,7 @@ import io.borough.verticles.actor.data.LocalReplicas;
 import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.actor.queue.MessageBatch;
 import io.borough.verticles.actor.queue.TurnRequest;
+import io.borough.verticles.actor.reply.RequestFingerprint;
 import io.borough.verticles.actor.reply.StoredReply;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
@@ -186,8 +188,10 @@ final class OpenPipeline {
   Future<StoredReply.Replay> storedReply(TurnRequest request) {
     Buffer id = request.message().requestId();
     String other = request.message().named() ? RequestIds.otherSpelling(id.toString()) : null;
-    return storedReply(request, id).compose(found -> found != null || other == null ? Future.succeededFuture(found)
-        : storedReply(request, Buffer.buffer(other)));
+    Future<StoredReply.Replay> known = storedReply(request, id).compose(found ->
+        found != null || other == null ? Future.succeededFuture(found) : storedReply(request, Buffer.buffer(other)));
+    return !RequestHeads.onlyRepeats(request.message().digests()) ? known : known.compose(found -> found != null
+        ? Future.succeededFuture(found) : Future.failedFuture(RequestFingerprint.reused(request.message())));
   }
 
   private Future<StoredReply.Replay> storedReply(TurnRequest request, Buffer id) {

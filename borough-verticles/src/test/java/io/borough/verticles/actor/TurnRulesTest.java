@@ -291,6 +291,25 @@ class TurnRulesTest {
     assertThat(((RejectedException) again.cause()).storedBody()).contains(KEY);
   }
 
+  sealed interface Order {
+    record Soup(int bowls) implements Order {}
+  }
+
+  /** The second attempt has the body of release 14, which lacks the variant's name. */
+  @Test
+  void aRefusedRepetitionDoesNotRunWhenTheStoredReplyExpiresBeforeItsSecondAttempt(Vertx vertx) {
+    node = new ActorNode(vertx, Actor::new);
+    PayloadParts body = new PayloadParts(BodyCodec.KIND_STRING, "", KEY, List.of(), List.of());
+    HandlerRequest other = new HandlerRequest(ShardId.of(1), "actor-a", body, KEY, true, true, List.of());
+    Buffer stored = StoredReply.of(other, List.of(), body, 1).reply();
+    AtomicInteger reads = new AtomicInteger();
+    await(node.client.messenger().handle(new MessageDispatcher(Service.STORAGE).on(StoredReplyRequest.class,
+        read -> read.reply(new ReadReply(List.of(new ReadResult(reads.incrementAndGet() == 1 ? stored : null, 4)))))));
+    assertThat(failure(node.client.request("actor-a", Payload.of(new Order.Soup(1)),
+        new RequestOptions().setRequestId("key")))).isEqualTo(ErrorCode.REQUEST_ID_REUSED);
+    assertThat(reads).hasValueGreaterThan(1);
+  }
+
   @Test
   void aStoredReplyDoesNotWaitInAnOverdrawnBudgetAndIsAskedForAgain(Vertx vertx) {
     node = new ActorNode(vertx, Actor::new);

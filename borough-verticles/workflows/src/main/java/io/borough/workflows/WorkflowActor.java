@@ -191,6 +191,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     boolean keepsKeys =
         parent != null ? ChildMessages.startsChildOfLevel13(turn()) : DescribedCall.givesFormerKeys(turn());
     row.home = keepsKeys ? null : turn().partition();
+    row.keepsOrder = DescribedCall.isBeyondRelease14(turn());
     return begin(row, new TreeMap<>(), false);
   }
 
@@ -216,6 +217,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     row.firstInput = run.row.firstInput;
     row.parent = run.row.parent;
     row.home = run.row.home;
+    row.keepsOrder = run.row.keepsOrder;
     row.unreadSignals.putAll(run.row.unreadSignals);
     boolean isCancelled = run.row.cancelsNextRound;
     removeRound();

@@ -94,7 +94,11 @@ public final class JsonMappers {
     ApplicationModules application = new ApplicationModules(source);
     StrictScalars.addTo(module, application);
     TimeTypes.addTo(module, application);
+    LinkedCollections.addTo(module);
     mapper.registerModule(new SealedTypes(JsonMappers::isAsRelease14));
+    if (!isAsRelease14()) { // the last modifier runs first, and that of sealed types wraps its serializers
+      mapper.setSerializerFactory(mapper.getSerializerFactory().withSerializerModifier(new OrderedMaps()));
+    }
     return mapper.registerModule(module).registerModule(new OptionalTypes(application))
         .registerModule(new HelperGetters());
   }

@@ -57,9 +57,9 @@ final class ShapeInspection {
   private static final Set<Class<?>> SCALAR_READERS =
       Set.of(StringDeserializer.class, EnumDeserializer.class, UUIDDeserializer.class);
   private static final Map<Class<?>, Supplier<Collection<Object>>> COLLECTIONS = Map.of(ArrayList.class, ArrayList::new,
-      HashSet.class, HashSet::new, LinkedHashSet.class, LinkedHashSet::new, TreeSet.class, TreeSet::new);
-  private static final Map<Class<?>, Supplier<Map<Object, Object>>> MAPS =
-      Map.of(LinkedHashMap.class, LinkedHashMap::new, HashMap.class, HashMap::new, TreeMap.class, TreeMap::new);
+      HashSet.class, LinkedCollections::newSet, LinkedHashSet.class, LinkedHashSet::new, TreeSet.class, TreeSet::new);
+  private static final Map<Class<?>, Supplier<Map<Object, Object>>> MAPS = Map.of(
+      LinkedHashMap.class, LinkedHashMap::new, HashMap.class, LinkedCollections::newMap, TreeMap.class, TreeMap::new);
 
   private final DeserializationContext context;
   private final DeserializationConfig config;
@@ -119,12 +119,13 @@ final class ShapeInspection {
 
   private ValueShape ofContainer(JavaType type, ContainerDeserializerBase<?> reader) throws IOException {
     ValueInstantiator creator = reader.getValueInstantiator();
-    if (!isIn(creator, "com.fasterxml.jackson.databind") || !creator.canCreateUsingDefault()
+    boolean isLinked = creator instanceof LinkedCollections.Creator;
+    if (!isLinked && !isIn(creator, "com.fasterxml.jackson.databind") || !creator.canCreateUsingDefault()
         || creator.canCreateUsingDelegate() || creator.canCreateUsingArrayDelegate()
         || creator.canCreateFromObjectWith() || !type.getRawClass().getPackageName().equals("java.util")) {
       return null;
     }
-    Class<?> created = creator.createUsingDefault(context).getClass();
+    Class<?> created = isLinked ? creator.getValueClass() : creator.createUsingDefault(context).getClass();
     JsonDeserializer<?> ofContent = reader.getContentDeserializer(); // null for the standard one of a list of text
     ValueShape content = shapeOf(type.getContentType(), ofContent == null ? StringDeserializer.instance : ofContent);
     if (content == null || isCustomized(created)) {

@@ -135,6 +135,21 @@ public final class BodyCodec {
   }
 
   /**
+   * Encodes a body as release 14 does, for comparing it with a request whose reply is stored.
+   *
+   * @param body what {@link #encode} has encoded as JSON
+   * @return its bytes with their kind; null if that release cannot encode it
+   */
+  public static Encoded encodeAsRelease14(Object body) {
+    try {
+      return body instanceof JsonText json ? encode(json.ofRelease14())
+          : Json.CODEC instanceof DatabindCodec ? JsonMappers.asRelease14(() -> encode(body)) : encode(body);
+    } catch (RuntimeException e) { // whatever a getter throws that only release 14 calls
+      return null;
+    }
+  }
+
+  /**
    * Decodes a body.
    *
    * @param kind one of the kinds above

@@ -22,6 +22,7 @@ import io.borough.impl.codec.DataObjects;
 import io.borough.impl.codec.DecimalsAsText;
 import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.codec.OptionalTypes;
+import io.borough.impl.codec.OrderedMaps;
 import io.borough.impl.codec.PartsReader;
 import io.borough.impl.codec.StrictScalars;
 import io.borough.impl.codec.sealed.SealedTypes;
@@ -57,6 +58,7 @@ final class JacksonObjects {
   private static final LRUMap<Type, Readers> READERS = new LRUMap<>(64, 2_000);
   private static final LRUMap<Type, PartsReader> PARTS = new LRUMap<>(64, 2_000);
   private static final LRUMap<Type, Writers> WRITERS = new LRUMap<>(64, 2_000);
+  private static final LRUMap<Type, Writers> WRITERS_OF_RELEASE_14 = new LRUMap<>(64, 2_000);
   private static final LRUMap<Class<?>, Storing> STORING = new LRUMap<>(64, 2_000);
 
   /** The readers of a type. They are kept, because making one copies the mapper's settings several times. */
@@ -77,14 +79,15 @@ final class JacksonObjects {
   private record Writers(ObjectMapper mapper, JavaType declared, ObjectWriter plain, ObjectWriter sorting) {
     static Writers of(Type type) {
       ObjectMapper mapper = JsonMappers.current();
-      Writers known = WRITERS.get(type);
+      LRUMap<Type, Writers> kept = JsonMappers.isAsRelease14() ? WRITERS_OF_RELEASE_14 : WRITERS;
+      Writers known = kept.get(type);
       if (known == null || known.mapper != mapper) {
         JavaType declared = mapper.constructType(type);
         ObjectWriter plain = DecimalsAsText.enable(SealedTypes.declaring(mapper.writer(), declared), declared)
             .without(SerializationFeature.INDENT_OUTPUT);
         known = new Writers(mapper, declared, plain,
             plain.with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).withoutFeatures(FAIL_ON_INCOMPARABLE_KEYS));
-        WRITERS.put(type, known);
+        kept.put(type, known);
       }
       return known;
     }
@@ -158,13 +161,13 @@ final class JacksonObjects {
    * Writes an object as it is sent.
    *
    * @param type as which the receiver reads it
-   * @param sorted whether the entries of maps are sorted by their keys, as far as these have an order
+   * @param arguments null unless the object is one of these. Its maps without an order are then sorted by their keys
    */
-  static byte[] toSent(Object value, Type type, boolean sorted) {
+  static byte[] toSent(Object value, Type type, SentArguments arguments) {
     Writers writers = Writers.of(type);
     Declared declared = new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass()));
     try {
-      byte[] text = sorted ? sorted(writers.sorting, declared) : null;
+      byte[] text = arguments != null ? sorted(writers.sorting, declared, arguments) : null;
       return text != null ? text : writers.plain.writeValueAsBytes(declared);
     } catch (IOException | StackOverflowError e) {
       throw refused(e);
@@ -188,9 +191,9 @@ final class JacksonObjects {
   }
 
   /** Returns null if that fails, as it does for keys without an order. Any other failure recurs without sorting. */
-  private static byte[] sorted(ObjectWriter writer, Declared value) {
+  private static byte[] sorted(ObjectWriter writer, Declared value, SentArguments arguments) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
-    try (JsonGenerator json = new WholeMaps(writer.createGenerator(text))) {
+    try (JsonGenerator json = new WholeMaps(writer.createGenerator(text), arguments)) {
       writer.writeValue(json, value);
     } catch (IOException e) {
       return null;
@@ -301,9 +304,17 @@ final class JacksonObjects {
   }
 
   /** Fails where sorting would drop an entry: the keys 1.0 and 1.00 differ, and compare as equal. */
-  private static final class WholeMaps extends JsonGeneratorDelegate {
-    WholeMaps(JsonGenerator json) {
+  private static final class WholeMaps extends JsonGeneratorDelegate implements OrderedMaps.Listener {
+    private final SentArguments arguments;
+
+    WholeMaps(JsonGenerator json, SentArguments arguments) {
       super(json, true);
+      this.arguments = arguments;
+    }
+
+    @Override
+    public void keptOrder() {
+      arguments.noteOrderedMap();
     }
 
     @Override

@@ -21,8 +21,10 @@ public final class JsonText {
   private final Buffer bytes;
   private final JsonToken first;
   private final int size;
+  private final SentArguments arguments; // null unless this process has made the text as the body of a call
 
-  private JsonText(Buffer bytes, JsonToken first, int size) {
+  private JsonText(Buffer bytes, JsonToken first, int size, SentArguments arguments) {
+    this.arguments = arguments;
     this.bytes = bytes;
     this.first = first;
     this.size = size;
@@ -51,7 +53,7 @@ public final class JsonText {
       if (parser.nextToken() != null) {
         throw new IllegalArgumentException("there is more text after the JSON value");
       }
-      return new JsonText(bytes, first, size);
+      return new JsonText(bytes, first, size, null);
     } catch (IOException | DecodeException e) {
       throw refused(e);
     }
@@ -75,6 +77,21 @@ public final class JsonText {
   private static IllegalArgumentException refused(Exception cause) {
     return new IllegalArgumentException(
         cause instanceof JsonProcessingException json ? json.getOriginalMessage() : cause.getMessage(), cause);
+  }
+
+  JsonText madeOf(SentArguments source) {
+    return new JsonText(bytes, first, size, source);
+  }
+
+  /** {@return whether this is the body of a call, with a map that has kept its own order} */
+  public boolean hasOrderedMap() {
+    return arguments != null && arguments.hasOrderedMap();
+  }
+
+  /** {@return the body that release 14 makes of the same arguments, in which maps are sorted; or else this text} */
+  JsonText ofRelease14() {
+    JsonText former = arguments == null ? null : arguments.ofRelease14(bytes);
+    return former == null ? this : former;
   }
 
   /** {@return the text itself, which must not be changed} */

@@ -33,7 +33,7 @@ public final class JsonValues {
    * @throws IllegalArgumentException when the object has no JSON form that can be read again
    */
   public static JsonText toText(Object value, Type type) {
-    byte[] json = write(value, type, false);
+    byte[] json = write(value, type, null);
     return Arrays.equals(json, NULL) ? null : join(List.of(json));
   }
 
@@ -43,8 +43,8 @@ public final class JsonValues {
   }
 
   /**
-   * Converts a method's arguments into a payload's body. The entries of maps are sorted, so that the same arguments
-   * make the same request: the order of {@link java.util.Map#of} differs from process to process.
+   * Converts a method's arguments into a payload's body. A map without an order of its own is sorted, so that the same
+   * arguments make the same request: the order of {@link java.util.Map#of} differs from process to process.
    *
    * @param values objects that Jackson can write, or nulls
    * @param types as which the other side reads them
@@ -56,8 +56,9 @@ public final class JsonValues {
       return null;
     }
     byte[][] all = new byte[values.length][];
-    Arrays.setAll(all, i -> write(values[i], types[i], true));
-    return join(List.of(all));
+    SentArguments arguments = new SentArguments(values, types);
+    Arrays.setAll(all, i -> write(values[i], types[i], arguments));
+    return join(List.of(all)).madeOf(arguments);
   }
 
   /**
@@ -81,18 +82,18 @@ public final class JsonValues {
     return Buffer.buffer("[" + String.join(",", Arrays.copyOf(all, count)) + "]");
   }
 
-  private static byte[] write(Object value, Type type, boolean isArgument) {
+  private static byte[] write(Object value, Type type, SentArguments arguments) {
     if (value == null) {
       return NULL;
     }
     requireDatabind(type);
     if (OwnJson.isUsedFor(type)) {
-      return write(DataObjects.toJson(value, type), Object.class, isArgument);
+      return write(DataObjects.toJson(value, type), Object.class, arguments);
     }
-    byte[] json = JacksonObjects.toSent(value, type, isArgument);
+    byte[] json = JacksonObjects.toSent(value, type, arguments);
     if (JacksonObjects.isUntyped(type)) {
       ExactValues.requireParts(value, false);
-    } else if (isArgument) {
+    } else if (arguments != null) {
       ExactValues.of(type).require(value, () -> JacksonObjects.decode(Buffer.buffer(json), type));
     } else {
       ExactValues.of(type).requireUnlessOneWay(value, () -> JacksonObjects.decode(Buffer.buffer(json), type));
@@ -182,7 +183,7 @@ public final class JsonValues {
    * @throws IllegalArgumentException when the object has no JSON form that can be read again
    */
   public static Buffer toLine(Object value, Type type) {
-    byte[] line = write(value, type, false);
+    byte[] line = write(value, type, null);
     for (int i = 0; i < line.length; i++) {
       if (line[i] == '\n') { // between two tokens, where an application writes raw JSON: within text it is escaped
         line[i] = ' ';

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.LRUMap;
 import io.borough.impl.codec.JsonMappers;
 import java.lang.reflect.Type;
@@ -22,12 +23,21 @@ import java.util.concurrent.Callable;
  */
 public final class ExactValues {
   private static final LRUMap<Type, ExactValues> BY_TYPE = new LRUMap<>(64, 2_000);
+  private static final ExactValues UNCHECKED = new ExactValues();
 
   private final ObjectMapper mapper;
   private final JavaType type;
   private final Proof proof;
   private final String refusal; // of all values; null if there is none
   private final boolean isReadable;
+
+  private ExactValues() {
+    this.mapper = null;
+    this.type = TypeFactory.unknownType();
+    this.proof = Proof.ALWAYS;
+    this.refusal = null;
+    this.isReadable = true;
+  }
 
   private ExactValues(ObjectMapper mapper, Type declared) {
     this.mapper = mapper;
@@ -45,6 +55,9 @@ public final class ExactValues {
 
   /** Returns the check of a type whose values are being written. */
   public static ExactValues of(Type type) {
+    if (JsonMappers.isAsRelease14()) {
+      return UNCHECKED; // those bytes are only compared with stored ones
+    }
     ObjectMapper mapper = JsonMappers.current();
     ExactValues known = BY_TYPE.get(type);
     if (known == null || known.mapper != mapper) {
@@ -81,7 +94,7 @@ public final class ExactValues {
    * @param reader reads the value's JSON
    */
   public void require(Object value, Callable<Object> reader) {
-    if (!isProved(value) && !JsonMappers.isAsRelease14()) { // the former bytes are only compared
+    if (!isProved(value)) {
       requireClass();
       ValueComparison.check(type.toCanonical(), value, readBack(reader));
     }
@@ -107,7 +120,7 @@ public final class ExactValues {
   }
 
   /** Returns whether a value needs no comparison. */
-  boolean isProved(Object value) {
+  private boolean isProved(Object value) {
     try {
       return proof.holdsFor(value);
     } catch (Exception e) { // the comparison meets it again, and names the place

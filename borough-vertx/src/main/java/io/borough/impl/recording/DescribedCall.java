@@ -179,7 +179,7 @@ public final class DescribedCall<R> {
    * Encodes the arguments, as their objects are now, in a form for comparing the calls of different processes and
    * releases. Fields, maps, and collections other than lists and queues are sorted, and fractions lose their trailing
    * zeros. A class's field is left out when it is null, 0, false, or an empty text or array, as are the last arguments
-   * that are null.
+   * that are null. Objects have the fields that release 14 writes.
    *
    * @return a JSON array, which is no body of a request
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form
@@ -308,6 +308,11 @@ public final class DescribedCall<R> {
   /** See {@link TypedTasks#givesFormerKeys}. */
   public static boolean givesFormerKeys(Turn turn) {
     return tasksOf(turn).givesFormerKeys();
+  }
+
+  /** See {@link TypedTasks#isBeyondRelease14}. */
+  public static boolean isBeyondRelease14(Turn turn) {
+    return tasksOf(turn).isBeyondRelease14();
   }
 
   private static TypedTasks tasksOf(Turn turn) {

@@ -9,6 +9,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.bytecode.Verdict.Passed;
 import io.borough.impl.codec.Java17Digits;
+import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.codec.MapKeys;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
@@ -179,13 +180,18 @@ public final class RecordedCall {
 
   /** Returns a new buffer, or throws what the encoding has thrown. */
   public Buffer normalizedArguments() {
-    return normalized != null ? normalized.get().copy() : JsonValues.toNormalized(arguments, method().arguments());
+    return normalized != null ? normalized.get().copy() : normalize();
   }
 
   /** Returns a new buffer, or throws what the encoding has thrown. */
   public Buffer normalizedArgumentsOfJava17() {
     return normalizedOfJava17 != null ? normalizedOfJava17.get().copy()
-        : Java17Digits.during(() -> JsonValues.toNormalized(arguments, method().arguments()));
+        : Java17Digits.during(this::normalize);
+  }
+
+  /** Digests of this form are stored and compared by nodes of any release, so it follows no later change of JSON. */
+  private Buffer normalize() {
+    return JsonMappers.asRelease14(() -> JsonValues.toNormalized(arguments, method().arguments()));
   }
 
   /** Returns a new set with the keys of the arguments' maps, or throws what the encoding has thrown. */

@@ -39,6 +39,9 @@ public interface TypedTasks {
   /** Returns whether a new run of a workflow gets the {@link io.borough.impl.topology.FormerKeys former keys}. */
   boolean givesFormerKeys();
 
+  /** Returns whether the cluster has feature level 15, so that no node of release 14 replays a new run. */
+  boolean isBeyondRelease14();
+
   /** Throws what {@link #startTyped} would throw for this call. */
   void checkTyped(Class<?> tasks, Payload call);
 

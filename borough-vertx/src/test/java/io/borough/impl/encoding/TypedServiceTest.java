@@ -27,6 +27,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -250,15 +251,15 @@ class TypedServiceTest {
 
   /** Map.of has another order in each process, and a request that is sent again must have the same bytes. */
   @Test
-  void theEntriesOfAMapAreSentInOneOrder() {
-    Map<String, Integer> one = new LinkedHashMap<>();
+  void theEntriesOfAMapWithoutAnOrderAreSentInOneOrder() {
+    Map<String, Integer> one = new HashMap<>();
     one.put("a", 1);
-    one.put("b", 2);
-    Map<String, Integer> other = new LinkedHashMap<>();
-    other.put("b", 2);
+    one.put("q", 2); // shares the bucket of "a", so the two maps iterate differently
+    Map<String, Integer> other = new HashMap<>();
+    other.put("q", 2);
     other.put("a", 1);
     Ledger ledger = service(Ledger.class, new LedgerActor());
-    assertThat(await(ledger.counts(one))).containsExactly(Map.entry("b", 2), Map.entry("a", 1)); // as it was returned
+    assertThat(await(ledger.counts(one))).containsExactly(Map.entry("q", 2), Map.entry("a", 1)); // as it was returned
     await(ledger.counts(other));
     assertThat(requests.get(0)).isEqualTo(requests.get(1));
   }

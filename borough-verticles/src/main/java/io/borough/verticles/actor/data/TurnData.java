@@ -304,6 +304,11 @@ public final class TurnData extends WritableData implements TypedTasks, TableWal
   }
 
   @Override
+  public boolean isBeyondRelease14() {
+    return calls().isBeyondRelease14();
+  }
+
+  @Override
   public String storedNameOf(Class<?> type) {
     return local.rules().storedNameOf(type);
   }

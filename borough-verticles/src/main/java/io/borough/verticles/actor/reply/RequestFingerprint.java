@@ -1,23 +1,20 @@
 package io.borough.verticles.actor.reply;
 
-import io.borough.Principal;
-import io.borough.ServiceActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.RequestHeads;
 import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
-import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.message.HandlerMessages.StreamRef;
-import io.borough.impl.stream.Digests;
 import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
-import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -25,9 +22,9 @@ import java.util.List;
  *
  * <p>Headers other than the method do not count: proxies and tracers give each attempt their own.
  *
- * @param head the SHA-256 of the body, its kind, the method and the name of the principal, if there is one
+ * @param head see {@link RequestHeads}
  * @param streams one for each stream: of all its bytes if the caller had them, otherwise of what the turn has read,
- *     because the rest has had no effect
+ *     because the rest has had no effect. One more may have the request's second head
  */
 public record RequestFingerprint(Buffer head, List<StreamDigest> streams) implements WireMessage {
   private static final String HTTP_BODY = "body";
@@ -40,20 +37,7 @@ public record RequestFingerprint(Buffer head, List<StreamDigest> streams) implem
   static RequestFingerprint of(HandlerRequest request, List<StreamDigest> read) {
     List<StreamDigest> streams = new ArrayList<>(request.digests());
     streams.addAll(read);
-    return new RequestFingerprint(headOf(request.payload(), request.principal()), streams);
-  }
-
-  private static Buffer headOf(PayloadParts request, Principal principal) {
-    List<String> methods = request.headers().stream()
-        .filter(header -> header.name().equalsIgnoreCase(ServiceActor.METHOD)).map(PayloadHeader::value).toList();
-    MessageDigest digest = Digests.sha256();
-    if (principal != null) { // no body has this kind, so no request without a principal has these bytes
-      digest.update(new WireWriter().int32(-1).text(principal.name()).toBytes());
-    }
-    digest.update(new WireWriter().int32(request.kind()).nullableText(request.typeName())
-        .list(methods, WireWriter::text).toBytes());
-    Digests.update(digest, request.body());
-    return Buffer.buffer(digest.digest());
+    return new RequestFingerprint(RequestHeads.of(request.payload(), request.principal()), streams);
   }
 
   /**
@@ -64,8 +48,10 @@ public record RequestFingerprint(Buffer head, List<StreamDigest> streams) implem
    */
   List<StreamDigest> compare(HandlerRequest request) {
     PayloadParts payload = request.payload();
+    List<Buffer> heads = RequestHeads.withSorted(RequestHeads.of(payload, request.principal()), request.digests());
     // A reply for nobody is for anybody: the gateway has named no principal until the cluster was upgraded.
-    if (!head.equals(headOf(payload, request.principal())) && !head.equals(headOf(payload, null))) {
+    if (Collections.disjoint(heads, RequestHeads.withSorted(head, streams))
+        && !head.equals(RequestHeads.of(payload, null))) {
       throw reused(request);
     }
     List<String> names = payload.streams().stream().map(StreamRef::name).toList();

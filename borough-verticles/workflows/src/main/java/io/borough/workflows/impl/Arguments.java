@@ -1,5 +1,6 @@
 package io.borough.workflows.impl;
 
+import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.recording.DescribedCall;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -88,14 +89,15 @@ public record Arguments(String partition, Buffer json, String digest, Source sou
     return DescribedCall.of(Encoder.class, encoder -> encoder.encode(value)).asCalled();
   }
 
-  /** Returns a digest that ignores the order of maps and sets. */
+  /** Returns a digest that ignores the order of maps and sets, and that has the names of sealed types' variants. */
   public static <T> String digestOfValue(T value) {
-    return digestOf(callWith(value).normalizedArguments().toString());
+    return digestOf(JsonValues.toNormalized(new Object[] {value}, List.of(Object.class)).toString());
   }
 
-  /** Returns whether a stored {@link #digestOfValue digest} is that of a value, on this Java or on Java 17. */
+  /** Returns whether a stored {@link #digestOfValue digest} is that of a value, also of release 14 or Java 17. */
   public static <T> boolean isDigestOfValue(String stored, T value) {
     return stored.equals(digestOfValue(value))
+        || stored.equals(digestOf(callWith(value).normalizedArguments().toString()))
         || stored.equals(digestOf(callWith(value).normalizedArgumentsOfJava17().toString()));
   }
 

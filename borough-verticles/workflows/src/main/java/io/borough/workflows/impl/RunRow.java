@@ -1,5 +1,6 @@
 package io.borough.workflows.impl;
 
+import io.borough.impl.codec.LinkedCollections;
 import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.WorkflowState;
 import io.vertx.core.buffer.Buffer;
@@ -11,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** A run as the value {@code run} stores it. docs/reference/workflows.md has the format. One thread. */
 public final class RunRow {
@@ -33,6 +35,7 @@ public final class RunRow {
   public boolean idsByPosition; // whether a run of level 13 keeps those ids too
   public boolean named; // false in an inferred run, which an earlier release has begun under WorkflowDeclaration.of
   public String home; // the partition in which the run has started; null in a run that keeps the keys of level 13
+  public boolean keepsOrder; // false in a run that release 14 may have replayed, which reads sets in hash order
   public long number; // of events
   public WorkflowState state = WorkflowState.RUNNING;
   public Instant deadline; // null when there is none, or when it is void
@@ -70,6 +73,11 @@ public final class RunRow {
     return named && home != null;
   }
 
+  /** Runs code that reads the run's values, whose sets must have the same order in each replay. */
+  public <T> T reading(Supplier<T> code) {
+    return keepsOrder ? code.get() : LinkedCollections.hashedDuring(code);
+  }
+
   /** Returns an id that a restored cluster repeats. Its first digits are new, since applications may shorten it. */
   public String idOfNextRound() {
     return Arguments.digestOf("round after " + id).substring(0, OWN_DIGITS) + id.substring(OWN_DIGITS);
@@ -86,7 +94,7 @@ public final class RunRow {
         .with("ended", ended).with("open", open).with("cancelled", cancelled).with("failure", failure)
         .with("blockedBy", blockedBy).with("refusedSettlement", refusedSettlement).with("level", named ? NAMED : level)
         .with("round", round > 1 && level >= LEVEL_13 ? round : null).with("firstInput", firstInput)
-        .with("idsByPosition", idsByPosition || named).with("home", home)
+        .with("idsByPosition", idsByPosition || named).with("home", home).with("keepsOrder", keepsOrder)
         .with("unreadWaits", unreadWaits.isEmpty() ? null : List.copyOf(unreadWaits))
         .with("unreadSignals", unreadSignals.isEmpty() ? null : new JsonObject(new TreeMap<>(unreadSignals)));
     if (parent != null) {
@@ -109,6 +117,7 @@ public final class RunRow {
     row.level = row.named ? LEVEL_13 : fields.getInteger("level", 0);
     row.idsByPosition = fields.getBoolean("idsByPosition", false);
     row.home = fields.getString("home");
+    row.keepsOrder = fields.getBoolean("keepsOrder", false);
     row.number = fields.getLong("number");
     row.state = WorkflowState.valueOf(json.required("state"));
     row.deadline = json.time("deadline");

@@ -39,6 +39,7 @@ import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.spi.TableWalks;
 import io.borough.impl.stream.InboundStream;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.FormerKeys;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
@@ -171,6 +172,12 @@ public final class PartitionCalls {
   public boolean givesFormerKeys() {
     Ring ring = node.parts().routes().ring();
     return ring != null && FormerKeys.areGiven(ring);
+  }
+
+  /** Returns whether the cluster is known to have feature level 15. */
+  public boolean isBeyondRelease14() {
+    Ring ring = node.parts().routes().ring();
+    return ring != null && ring.featureLevel() >= FeatureLevel.LEVEL_15;
   }
 
   /** Returns the cluster's id, from which {@linkplain Cause causes} follow; null without a ring. */

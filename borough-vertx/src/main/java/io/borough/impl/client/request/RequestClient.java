@@ -9,6 +9,8 @@ import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.command.GeneratedId;
+import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.encoding.JsonText;
 import io.borough.impl.error.Failures;
 import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -123,10 +125,14 @@ public final class RequestClient {
   }
 
   private Future<Payload> send(Sending sending, RetryPolicy policy, long timeoutMs) {
+    Deadline deadline = sending.named ? Deadline.after(router.ticker(), timeoutMs) : null;
     return router.<WireMessage>request(sending.partition, sending::attempt, policy, timeoutMs, sending.begin(timeoutMs))
         .map(answer -> sending.received(answer.busId(), answer.reply()))
         .recover(failure -> {
           BoroughException explained = sending.explain(Failures.of(failure));
+          if (explained.code() == ErrorCode.REQUEST_ID_REUSED && sending.named && sending.turnIntoRelease14()) {
+            return send(sending, policy, Math.max(1, deadline.remainingMs()));
+          }
           sending.end(explained);
           return failed(sending.partition, explained);
         });
@@ -172,13 +178,13 @@ public final class RequestClient {
     private final boolean read;
     private final Principal principal; // null for nobody
     private final List<String> callStack;
-    private final List<StreamDigest> digests;
     private final OfferedStreams offered; // null without streams
     private final RunPlace repeat; // null unless a handler that a change of the leader interrupts is called again
     private final long idleMs;
     private final boolean moves; // the progress of an upload moves the deadline
     private IdleDeadline idle; // null without an idle timeout
     private PayloadParts encoded; // without the streams
+    private List<StreamDigest> digests;
     private PayloadStreams streams;
     private BusId receiver; // of the last attempt
 
@@ -212,6 +218,31 @@ public final class RequestClient {
     /** Encodes the body and the headers, which the caller may change before the first attempt. */
     void encode() {
       encoded = new PayloadStreams(transport, null, maxBodyBytes).encode(payload);
+      if (named && payload.rawBody() instanceof JsonText json && json.hasOrderedMap()) {
+        PayloadParts sorted = ofRelease14(); // an equal map in another order is the same request
+        digests = sorted == null ? digests : List.of(RequestHeads.ofSorted(sorted, principal));
+      }
+    }
+
+    /**
+     * Has the next attempts ask for the reply that is stored for this request with the body of release 14. Returns
+     * false if that body is no other one, or was tried.
+     */
+    boolean turnIntoRelease14() {
+      PayloadParts former = offered != null || RequestHeads.onlyRepeats(digests) ? null : ofRelease14();
+      if (former != null) {
+        encoded = former;
+        digests = List.of(RequestHeads.ONLY_REPEATS);
+      }
+      return former != null;
+    }
+
+    /** Returns null unless release 14 has other JSON for this request. */
+    private PayloadParts ofRelease14() {
+      boolean isJson = encoded.kind() == BodyCodec.KIND_JSON_OBJECT || encoded.kind() == BodyCodec.KIND_JSON_ARRAY;
+      BodyCodec.Encoded body = isJson ? BodyCodec.encodeAsRelease14(payload.rawBody()) : null;
+      return body == null || body.bytes().equals(encoded.body()) ? null
+          : new PayloadParts(body.kind(), body.typeName(), body.bytes(), encoded.headers(), List.of());
     }
 
     /** Begins the request's time, and returns its moving deadline; null when the deadline is fixed. */

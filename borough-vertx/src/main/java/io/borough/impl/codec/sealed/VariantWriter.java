@@ -118,8 +118,8 @@ final class VariantWriter extends BeanSerializer {
     @Override
     public JsonSerializer<?> modifyMapSerializer(SerializationConfig config, MapType type, BeanDescription description,
         JsonSerializer<?> standard) {
-      return standard.getClass() == MapSerializer.class && unions.isUnion(type.getContentType().getRawClass())
-          ? new UnionWriter.OfMap((MapSerializer) standard) : standard;
+      return standard instanceof MapSerializer map && !(map instanceof UnionWriter.OfMap)
+          && unions.isUnion(type.getContentType().getRawClass()) ? new UnionWriter.OfMap(map) : standard;
     }
   }
 }

@@ -130,7 +130,7 @@ public final class Replay<I, R> {
 
   /** Calls the method, and runs the function of no undo. */
   static <I, R> Replay<I, R> of(Run<I, R> run) {
-    return new Replay<>(run, null, Set.of()).callMethod();
+    return new Replay<>(run, null, Set.of()).replay();
   }
 
   /**
@@ -144,12 +144,12 @@ public final class Replay<I, R> {
 
   /** Finds the {@link #undo} of one step. Only that and the blockage count then. */
   static <I, R> Replay<I, R> undoing(Run<I, R> run, StepRow step) {
-    return new Replay<>(run, step, Set.of()).callMethod();
+    return new Replay<>(run, step, Set.of()).replay();
   }
 
   /** Calls the method, and runs the functions of some undos. Only {@link #described} and the doubts count then. */
   static <I, R> Replay<I, R> describing(Run<I, R> run, List<StepRow> steps) {
-    return new Replay<>(run, null, Set.copyOf(steps)).callMethod();
+    return new Replay<>(run, null, Set.copyOf(steps)).replay();
   }
 
   /** Passes what may be a mistake in the method to the log and the strict mode. */
@@ -252,6 +252,10 @@ public final class Replay<I, R> {
   /** Returns whether {@link #callOf} may differ from the call with which the step has begun. */
   boolean hasOtherCallFor(StepRow step) {
     return matcher.isDoubtful(step) || matcher.changeOf(step) != null;
+  }
+
+  private Replay<I, R> replay() {
+    return run.row.reading(this::callMethod);
   }
 
   private Replay<I, R> callMethod() {

@@ -151,7 +151,7 @@ public final class Run<I, R> implements ReplayedRun {
     if (row.named) {
       return new NamedSteps(stepsOfMethod);
     } else if (inferred == null) {
-      inferred = new InferredRun(this, code.forInferredRun(input));
+      inferred = new InferredRun(this, code.forInferredRun(() -> row.reading(input)));
     }
     return inferred.newMatching();
   }

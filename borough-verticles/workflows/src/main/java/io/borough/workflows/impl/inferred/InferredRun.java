@@ -1,6 +1,7 @@
 package io.borough.workflows.impl.inferred;
 
 import io.borough.codec.Codec;
+import io.borough.impl.codec.JsonMappers;
 import io.borough.workflows.impl.Inbox;
 import io.borough.workflows.impl.ReplayedRun;
 import io.borough.workflows.impl.RunRow;
@@ -25,7 +26,8 @@ public final class InferredRun {
   public record Code<I>(Class<?> inputType, Codec<I> inputCodec, Supplier<I> input, Function<String, Codec<?>> signals,
       boolean matchesByPosition) {
     InputOrder orderOfInput() {
-      return new InputOrder(inputCodec.encode(input.get()), input);
+      I value = input.get();
+      return new InputOrder(JsonMappers.asRelease14(() -> inputCodec.encode(value)), input);
     }
   }
 
