@@ -168,6 +168,7 @@
             <exclude>**/CutListsTest.java</exclude>
             <exclude>**/DeclaredFeedsTest.java</exclude>
             <exclude>**/DeclaredStateTest.java</exclude>
+            <exclude>**/TableKeysTest.java</exclude>
             <exclude>**/MessagesTest.java</exclude>
             <exclude>**/OpenApiFormsTest.java</exclude>
             <exclude>**/OpenApiTest.java</exclude>

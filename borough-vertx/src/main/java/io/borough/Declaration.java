@@ -8,6 +8,7 @@ import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.error.Failures;
 import io.borough.impl.service.ActorCalls;
 import io.borough.impl.service.ServiceCallContext;
+import io.borough.impl.spi.KeyUpdates;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;
 
@@ -77,8 +78,8 @@ record Declaration(PartitionActor actor, String description, Buffer key, ReadTur
     Turn turn = writing();
     KeptValue.Source<T> source = sourceOf(codec);
     KeptValue[] parsed = new KeptValue[1];
-    Buffer bytes = source == null ? encode(codec, value, "value")
-        : encodeBy(each -> source.encode(each, kept -> parsed[0] = kept), value, "value");
+    Buffer bytes = source == null ? encodeValue(codec, codec::encode, value)
+        : encodeValue(codec, each -> source.encode(each, kept -> parsed[0] = kept), value);
     turn.put(key, bytes);
     if (parsed[0] != null && turn instanceof KeptValue.Holder holder) {
       holder.keep(key, bytes, parsed[0]);
@@ -95,7 +96,19 @@ record Declaration(PartitionActor actor, String description, Buffer key, ReadTur
     return encodeBy(codec::encode, object, role);
   }
 
-  private <T> Buffer encodeBy(Function<T, Buffer> encoder, T object, String role) {
+  /** Encodes a value that the running turn stores. */
+  <T> Buffer encodeValue(Codec<T> codec, Function<T, Buffer> encoder, T value) {
+    return writing() instanceof KeyUpdates turn
+        ? turn.withinDepth(description, codec, () -> encodeBy(encoder, value, "value"))
+        : encodeBy(encoder, value, "value");
+  }
+
+  /** Returns the key in the partition for an encoded key of a table. */
+  Buffer stored(Buffer encoded) {
+    return key.copy().appendBuffer(encoded);
+  }
+
+  <T, R> R encodeBy(Function<T, R> encoder, T object, String role) {
     if (object == null) {
       throw invalid(description + " takes no null as a " + role, null);
     }

@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.impl.spi.KeyUpdates;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Watches what the action of {@link Migration#forEachRow} puts into tables for one row, so that no row is converted
@@ -50,7 +51,7 @@ final class RowConversion {
           + lasting + ": call timeToLive(), and pass it to put if the new row is to expire", null);
     }
     if (!expirySet && turn instanceof KeyUpdates updates) {
-      updates.update(key, value -> value == null ? turn : turn.put(key, value, left));
+      updates.update(List.of(key), value -> value == null ? turn : turn.put(key, value, left));
     }
   }
 }

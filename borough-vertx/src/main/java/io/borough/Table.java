@@ -1,10 +1,13 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.impl.encoding.KeyPlaces;
 import io.borough.impl.spi.KeyUpdates;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -43,8 +46,10 @@ public final class Table<K, V> extends TableRange<K, V> {
    */
   public Future<V> get(K key) {
     ReadTurn turn = declared.reading();
-    Buffer storedKey = stored(key);
-    return turn.get(storedKey).map(bytes -> bytes == null ? null : declared.decodeRow(values, bytes, keys, storedKey));
+    List<Buffer> places = places(key, KeyPlaces::toRead);
+    Buffer storedKey = places.getFirst();
+    return (turn instanceof KeyUpdates.Reads reads ? reads.getFirst(places) : turn.get(storedKey))
+        .map(bytes -> bytes == null ? null : declared.decodeRow(values, bytes, keys, storedKey));
   }
 
   /**
@@ -54,7 +59,10 @@ public final class Table<K, V> extends TableRange<K, V> {
    * @param value not null; encoded at once
    */
   public void put(K key, V value) {
-    declared.writing().put(keyToPut(key, false), encoded(value));
+    Turn turn = declared.writing();
+    List<Buffer> places = placesToPut(key, false);
+    Buffer bytes = encoded(value);
+    turn.put(vacate(turn, places), bytes);
   }
 
   /**
@@ -65,7 +73,10 @@ public final class Table<K, V> extends TableRange<K, V> {
    * @param ttl its time to live, 1 ms or more
    */
   public void put(K key, V value, Duration ttl) {
-    declared.writing().put(keyToPut(key, true), encoded(value), ttl);
+    Turn turn = declared.writing();
+    List<Buffer> places = placesToPut(key, true);
+    Buffer bytes = encoded(value);
+    turn.put(vacate(turn, places), bytes, ttl);
   }
 
   /**
@@ -79,13 +90,15 @@ public final class Table<K, V> extends TableRange<K, V> {
    */
   public Future<V> update(K key, UnaryOperator<V> change) {
     Turn turn = declared.writing();
-    Buffer storedKey = keyToPut(key, false);
+    List<Buffer> places = placesToPut(key, false);
+    Buffer storedKey = places.getFirst();
     Function<Buffer, V> write = bytes -> {
       V next = change.apply(bytes == null ? null : declared.decodeRow(values, bytes, keys, storedKey));
-      turn.put(storedKey, encoded(next));
+      Buffer changed = encoded(next);
+      turn.put(vacate(turn, places), changed);
       return next;
     };
-    return turn instanceof KeyUpdates updates ? updates.update(storedKey, write)
+    return turn instanceof KeyUpdates updates ? updates.update(places, write)
         : turn.get(storedKey).map(write);
   }
 
@@ -95,7 +108,8 @@ public final class Table<K, V> extends TableRange<K, V> {
    * @param key not null
    */
   public void delete(K key) {
-    declared.writing().delete(stored(key));
+    Turn turn = declared.writing();
+    turn.delete(vacate(turn, places(key, KeyPlaces::toRead)));
   }
 
   /**
@@ -113,16 +127,26 @@ public final class Table<K, V> extends TableRange<K, V> {
     return new Table<>(declared, Codec.buffer(), Codec.buffer());
   }
 
-  private Buffer keyToPut(K key, boolean expires) {
-    Buffer storedKey = stored(key);
+  private List<Buffer> placesToPut(K key, boolean expires) {
+    List<Buffer> places = places(key, KeyPlaces::toWrite);
     RowConversion conversion = declared.actor().conversion;
     if (conversion != null) {
-      conversion.notePut(declared, storedKey, expires);
+      conversion.notePut(declared, places.getFirst(), expires);
     }
-    return storedKey;
+    return places;
+  }
+
+  private List<Buffer> places(K key, BiFunction<Codec<K>, K, List<Buffer>> finder) {
+    List<Buffer> places = declared.encodeBy(each -> finder.apply(keys, each), key, "key");
+    return places.size() == 1 ? List.of(declared.stored(places.getFirst()))
+        : places.stream().map(declared::stored).toList();
+  }
+
+  private static Buffer vacate(Turn turn, List<Buffer> places) {
+    return turn instanceof KeyUpdates updates ? updates.vacate(places) : places.getFirst();
   }
 
   private Buffer encoded(V value) {
-    return declared.encode(values, value, "value");
+    return declared.encodeValue(values, values::encode, value);
   }
 }

@@ -5,12 +5,15 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.encoding.KeyPlaces;
+import io.borough.impl.encoding.OrderedCodecs;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The rows of a {@link Table} between two keys, in one direction; a table is the range of all its rows. Immutable: each
@@ -46,7 +49,7 @@ public sealed class TableRange<K, V> permits Table {
    * @return a range
    */
   public TableRange<K, V> from(K key) {
-    return within(KeyRange.all().gte(stored(key)));
+    return within(KeyRange.all().gte(lowest(key)));
   }
 
   /**
@@ -56,7 +59,8 @@ public sealed class TableRange<K, V> permits Table {
    * @return a range
    */
   public TableRange<K, V> after(K key) {
-    return within(KeyRange.all().gt(stored(key)));
+    Buffer end = endOfScales(key);
+    return within(end != null ? KeyRange.all().gte(end) : KeyRange.all().gt(lowest(key)));
   }
 
   /**
@@ -66,7 +70,8 @@ public sealed class TableRange<K, V> permits Table {
    * @return a range
    */
   public TableRange<K, V> through(K key) {
-    return within(KeyRange.all().lte(stored(key)));
+    Buffer end = endOfScales(key);
+    return within(end != null ? KeyRange.all().lt(end) : KeyRange.all().lte(lowest(key)));
   }
 
   /**
@@ -76,7 +81,7 @@ public sealed class TableRange<K, V> permits Table {
    * @return a range
    */
   public TableRange<K, V> before(K key) {
-    return within(KeyRange.all().lt(stored(key)));
+    return within(KeyRange.all().lt(lowest(key)));
   }
 
   /**
@@ -86,7 +91,7 @@ public sealed class TableRange<K, V> permits Table {
    * @return a range
    */
   public TableRange<K, V> withPrefix(K prefix) {
-    return within(startingWith(stored(prefix)));
+    return within(startingWith(lowest(prefix)));
   }
 
   /** {@return the same rows in the opposite order} */
@@ -210,8 +215,20 @@ public sealed class TableRange<K, V> permits Table {
     return KeyRange.all().gte(prefix).lt(KeyRange.prefix(prefix).endExclusive());
   }
 
-  final Buffer stored(K key) {
-    return declared.key().copy().appendBuffer(declared.encode(keys, key, "key"));
+  /** Returns a key as a bound. That of a decimal is before all scales of its number. */
+  private Buffer lowest(K key) {
+    Buffer bytes = encodedBound(key);
+    return declared.stored(Objects.requireNonNullElse(OrderedCodecs.withoutScale(keys, bytes), bytes));
+  }
+
+  /** Returns the bound after all scales of a decimal's number; null for any other key. */
+  private Buffer endOfScales(K key) {
+    Buffer number = OrderedCodecs.withoutScale(keys, encodedBound(key));
+    return number == null ? null : KeyRange.prefix(declared.stored(number)).endExclusive();
+  }
+
+  private Buffer encodedBound(K key) {
+    return declared.encodeBy(each -> KeyPlaces.toRead(keys, each).getFirst(), key, "key");
   }
 
   @Override

@@ -18,7 +18,8 @@ import io.vertx.core.json.JsonObject;
  * have the same effect.
  *
  * <p>As a codec of keys, its bytes decide the order of scans: {@link #string()} orders as UTF-8, {@link #int64()} by
- * number, the JSON codecs in no useful way.
+ * number, the JSON codecs in no useful way. With a JSON codec, equal keys find one entry of a table, a typed partition
+ * or a typed turn, although {@link #encode} gives them different bytes.
  *
  * @param <T> the type
  */
@@ -129,9 +130,12 @@ public interface Codec<T> {
    * Returns a codec of keys whose bytes sort as the keys do. Strings sort by their code points, a {@code UUID} as its
    * text does, the constants of an enum by their names, and records by one component after the other.
    *
-   * @param type {@code String}, {@code Long}, {@code Integer}, {@code Short}, {@code Byte}, {@code Double}, {@code
-   *     Float}, {@code Boolean}, {@code UUID}, {@code Instant}, {@code Duration}, {@code LocalDate}, {@code LocalTime},
-   *     {@code LocalDateTime}, {@code Buffer}, an enum, or a record whose components have these types
+   * <p>A {@code BigDecimal} keeps its scale, so 1.0 and 1.00 are two keys, side by side. A record is refused when it is
+   * encoded if its constructor or an accessor would change it.
+   *
+   * @param type a primitive or its wrapper, {@code String}, {@code BigInteger}, {@code BigDecimal}, {@code UUID},
+   *     {@code Instant}, {@code Duration}, {@code LocalDate}, {@code LocalTime}, {@code LocalDateTime}, {@code Year},
+   *     {@code YearMonth}, {@code MonthDay}, {@code Buffer}, an enum, or a record whose components have these types
    * @param <T> the type
    * @return a codec of that class
    * @throws IllegalArgumentException for another class

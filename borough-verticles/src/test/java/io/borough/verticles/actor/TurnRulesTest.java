@@ -133,7 +133,7 @@ class TurnRulesTest {
         turn.put(i == 0 ? KEY : Buffer.buffer("key " + i), KEY);
         accepted.incrementAndGet();
         reply.tryComplete(Payload.of(null));
-        ((KeyUpdates) turn).update(KEY, value -> value);
+        ((KeyUpdates) turn).update(List.of(KEY), value -> value);
         if (i > 2_000) {
           LockSupport.parkNanos(1_000_000);
         }

@@ -19,6 +19,7 @@ import io.borough.verticles.cluster.values.RejectionsTest;
 import io.borough.verticles.cluster.values.RoundTripsTest;
 import io.borough.verticles.cluster.values.ServiceInterfacesTest;
 import io.borough.verticles.cluster.values.ServiceValuesTest;
+import io.borough.verticles.cluster.values.TableKeysTest;
 import io.borough.verticles.gateway.DeclaredFeedsTest;
 import io.borough.verticles.gateway.RequestIdsHttpTest;
 import io.borough.verticles.shard.task.TasksTest;
@@ -59,6 +60,9 @@ class SharedNodeTest {
 
   @Nested
   class DeclaredState extends DeclaredStateTest {}
+
+  @Nested
+  class TableKeys extends TableKeysTest {}
 
   @Nested
   class Messages extends MessagesTest {}

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Finds the digits with which Java 17 writes a floating-point number. Java 19 and later write the shortest digits that
- * identify the number. Java 17 writes more or others for some, and workflows have stored digests of those.
+ * identify the number. Java 17 writes more or others for some, and those are in stored digests and keys.
  *
  * <p>The method is that of Steele and White, with the deviations of Java 17. Thread: any.
  */
@@ -47,6 +47,24 @@ public final class Java17Digits {
   /** Returns the decimal that Java 17 writes for a finite number other than zero. */
   public static BigDecimal of(double number) {
     return of(number, Math.ulp(number));
+  }
+
+  /** Returns what {@link Float#toString} returns on Java 17. */
+  public static String textOf(float number) {
+    String text = Float.toString(number);
+    return text.contains("E") ? withExponent(of(number)) : text;
+  }
+
+  /** Returns what {@link Double#toString} returns on Java 17. */
+  public static String textOf(double number) {
+    String text = Double.toString(number);
+    return text.contains("E") ? withExponent(of(number)) : text;
+  }
+
+  private static String withExponent(BigDecimal number) {
+    String digits = number.unscaledValue().abs().toString();
+    return (number.signum() < 0 ? "-" : "") + digits.charAt(0) + "." + (digits.length() > 1 ? digits.substring(1) : "0")
+        + "E" + (digits.length() - 1 - number.scale());
   }
 
   private static BigDecimal of(double number, double ulp) {

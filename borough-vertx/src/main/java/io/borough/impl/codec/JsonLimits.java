@@ -1,12 +1,26 @@
 package io.borough.impl.codec;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 
-/** Tells a text that is too deep or too long for the JSON parser from one that is not JSON. Thread: any. */
+/** The JSON parser's limits: widens them, and tells a text that exceeds one from one that is not JSON. Thread: any. */
 public final class JsonLimits {
   private static final int MAX_CAUSES = 8;
+  private static final int REPLY_LEVELS = 32; // a page adds four, and the application's own records some more
 
   private JsonLimits() {}
+
+  /** Lets a factory read and write the deepest value that a release has stored, within a page or a reply. */
+  public static JsonFactory withRoomForReplies(JsonFactory factory) {
+    StreamReadConstraints reads = factory.streamReadConstraints();
+    StreamWriteConstraints writes = factory.streamWriteConstraints();
+    return factory
+        .setStreamReadConstraints(reads.rebuild().maxNestingDepth(reads.getMaxNestingDepth() + REPLY_LEVELS).build())
+        .setStreamWriteConstraints(
+            writes.rebuild().maxNestingDepth(writes.getMaxNestingDepth() + REPLY_LEVELS).build());
+  }
 
   /**
    * Returns what is wrong with a text that the parser has refused, to follow the subject of a sentence.

@@ -79,7 +79,7 @@ public final class JsonMappers {
 
   /** Returns a new mapper. Unlike a copy, it shares its source's mix-ins and subtypes, also later ones. */
   public static ObjectMapper derive(ObjectMapper source) {
-    ObjectMapper mapper = new ObjectMapper(source.getFactory().copy(),
+    ObjectMapper mapper = new ObjectMapper(JsonLimits.withRoomForReplies(source.getFactory().copy()),
         ((DefaultSerializerProvider) source.getSerializerProvider()).copy(),
         new DefaultDeserializationContext.Impl(source.getDeserializationContext().getFactory()));
     mapper.setTypeFactory(source.getTypeFactory())

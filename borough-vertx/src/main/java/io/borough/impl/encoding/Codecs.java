@@ -32,6 +32,11 @@ public final class Codecs {
 
   private Codecs() {}
 
+  /** Returns whether a codec is one of Borough's, and writes JSON. */
+  static boolean isJson(Codec<?> codec) {
+    return codec instanceof Typed<?> && ContentTypes.JSON.equals(codec.contentType());
+  }
+
   public static <T> Codec<T> jackson(Class<T> type) {
     Objects.requireNonNull(type, "type");
     JsonValues.requireDatabind(type);
@@ -95,7 +100,7 @@ public final class Codecs {
 
   /** Returns the refusal of a value whose levels have exhausted the stack before Jackson's limit was reached. */
   static IllegalArgumentException tooDeep() {
-    return new IllegalArgumentException("has no JSON form: it is nested too deeply, or contains itself");
+    return new JsonDepth.StackExhausted();
   }
 
   private static JsonObject toObject(Buffer bytes) {

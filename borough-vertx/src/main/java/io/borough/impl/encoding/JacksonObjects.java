@@ -32,12 +32,14 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.Writer;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -184,6 +186,17 @@ final class JacksonObjects {
     Writers writers = Writers.of(type);
     try {
       return NormalizedJson.write(writers.plain,
+          new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass())));
+    } catch (IOException | StackOverflowError e) {
+      throw refused(e);
+    }
+  }
+
+  /** Writes an object to nowhere, through a generator that watches. */
+  static void visit(Object value, Type type, UnaryOperator<JsonGenerator> watcher) {
+    Writers writers = Writers.of(type);
+    try (JsonGenerator json = watcher.apply(writers.plain.createGenerator(Writer.nullWriter()))) {
+      writers.plain.writeValue(json,
           new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass())));
     } catch (IOException | StackOverflowError e) {
       throw refused(e);

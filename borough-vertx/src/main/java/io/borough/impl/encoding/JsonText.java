@@ -1,15 +1,20 @@
 package io.borough.impl.encoding;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.borough.impl.codec.ExactNumbers;
+import io.borough.impl.codec.JsonLimits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.jackson.DatabindCodec;
 import io.vertx.core.json.jackson.JacksonCodec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.function.Function;
 
 /**
  * The text of a JSON value whose syntax was checked. A body travels in this form until its reader names a type, because
@@ -18,6 +23,8 @@ import java.io.IOException;
  * <p>Thread: any.
  */
 public final class JsonText {
+  private static final JsonFactory DEEP_PARSERS = deepParsers();
+
   private final Buffer bytes;
   private final JsonToken first;
   private final int size;
@@ -38,7 +45,15 @@ public final class JsonText {
    * @throws IllegalArgumentException when the bytes are not one JSON value, or exceed a limit of Jackson's parser
    */
   public static JsonText of(Buffer bytes) {
-    try (JsonParser parser = JacksonCodec.createParser(bytes)) {
+    try {
+      return read(bytes, parser -> check(bytes, parser));
+    } catch (DecodeException e) {
+      throw refused(e);
+    }
+  }
+
+  private static JsonText check(Buffer bytes, JsonParser parser) {
+    try (parser) {
       JsonToken first = parser.nextToken();
       if (first == null) {
         throw new IllegalArgumentException("there is no JSON value");
@@ -71,6 +86,31 @@ public final class JsonText {
       return of(CompactJson.copy(parser));
     } catch (IOException | DecodeException e) {
       throw refused(e);
+    }
+  }
+
+  /** Reads with the parser of Vert.x, and once more with room for a reply's levels if the text is too deep for it. */
+  private static <T> T read(Buffer bytes, Function<JsonParser, T> reader) {
+    try {
+      return reader.apply(JacksonCodec.createParser(bytes));
+    } catch (IllegalArgumentException | DecodeException e) {
+      if (!JsonDepth.isCauseOf(e)) {
+        throw e;
+      }
+    }
+    try {
+      return reader.apply(DEEP_PARSERS.createParser(bytes.getBytes()));
+    } catch (IOException e) {
+      throw new DecodeException(e.getMessage(), e);
+    }
+  }
+
+  private static JsonFactory deepParsers() {
+    try (JsonParser model = JacksonCodec.createParser("")) {
+      return JsonLimits.withRoomForReplies(JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+          .streamReadConstraints(model.streamReadConstraints()).build());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -130,8 +170,8 @@ public final class JsonText {
    * @throws DecodeException when they are not JSON
    */
   static Object tree(Buffer bytes) {
-    JsonParser parser = new ExactNumbers(JacksonCodec.createParser(bytes));
-    return Json.CODEC instanceof DatabindCodec ? DatabindCodec.fromParser(parser, Object.class) // as it is configured
-        : JacksonCodec.fromParser(parser, Object.class);
+    return read(bytes, parser -> Json.CODEC instanceof DatabindCodec
+        ? DatabindCodec.fromParser(new ExactNumbers(parser), Object.class) // as it is configured
+        : JacksonCodec.fromParser(new ExactNumbers(parser), Object.class));
   }
 }

@@ -1,19 +1,26 @@
 package io.borough.impl.encoding;
 
 import io.borough.codec.Codec;
-import io.borough.impl.codec.ValueWarnings;
 import io.vertx.core.buffer.Buffer;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,6 +29,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 
 /** The codecs of {@link Codec#ordered}, whose bytes sort as the keys do. Their bytes are part of the data format. */
@@ -48,6 +56,15 @@ public final class OrderedCodecs {
     number(Float.class, key -> orderedBits(key.doubleValue()), bits -> (float) fromOrderedBits(bits));
     number(LocalDate.class, LocalDate::toEpochDay, LocalDate::ofEpochDay);
     number(LocalTime.class, LocalTime::toNanoOfDay, LocalTime::ofNanoOfDay);
+    number(Character.class, Character::charValue, number -> (char) number.longValue());
+    number(Year.class, Year::getValue, number -> Year.of(number.intValue()));
+    number(YearMonth.class, month -> month.getLong(ChronoField.PROLEPTIC_MONTH),
+        number -> YearMonth.of(0, 1).plusMonths(number));
+    number(MonthDay.class, day -> 100L * day.getMonthValue() + day.getDayOfMonth(),
+        number -> MonthDay.of(number.intValue() / 100, number.intValue() % 100));
+    SIMPLE.put(BigDecimal.class, exact(BigDecimal.class, OrderedDecimals::encode, OrderedDecimals::decode));
+    SIMPLE.put(BigInteger.class,
+        exact(BigInteger.class, key -> OrderedDecimals.encode(key, 0), bytes -> OrderedDecimals.decode(bytes, 0)));
     pair(Instant.class, Instant::getEpochSecond, Instant::getNano, Instant::ofEpochSecond);
     pair(Duration.class, Duration::getSeconds, Duration::getNano, Duration::ofSeconds);
     pair(LocalDateTime.class, time -> time.toEpochSecond(ZoneOffset.UTC), LocalDateTime::getNano,
@@ -62,6 +79,32 @@ public final class OrderedCodecs {
   @SuppressWarnings("unchecked") // each class has a codec of its own objects
   public static <T> Codec<T> of(Class<T> type) {
     return (Codec<T>) CODECS.get(type);
+  }
+
+  /** Encodes a key to look for. A release may have stored a record that the codec refuses to write. */
+  static <T> Buffer toFind(Codec<T> codec, T key) {
+    return codec instanceof RecordKeys<T> records ? records.unchecked.encode(key) : codec.encode(key);
+  }
+
+  /**
+   * Returns the beginning that a key's bytes share with all keys that differ only in the scale of their last part.
+   *
+   * @return null unless the key is a {@link BigDecimal}, or a record that ends with one
+   */
+  public static Buffer withoutScale(Codec<?> codec, Buffer key) {
+    if (codec == SIMPLE.get(BigDecimal.class)) {
+      return key.getBuffer(0, key.length() - OrderedDecimals.SCALE_BYTES);
+    } else if (codec instanceof RecordKeys<?> records && !records.components.isEmpty()) {
+      List<Buffer> parts = split(key);
+      Buffer number = withoutScale(records.components.getLast().codec(), parts.removeLast());
+      if (number != null) {
+        Buffer bytes = Buffer.buffer();
+        parts.forEach(part -> appendEscaped(bytes, part));
+        appendEscaped(bytes, number);
+        return bytes.getBuffer(0, bytes.length() - Short.BYTES); // the component goes on
+      }
+    }
+    return null;
   }
 
   private static <T> void number(Class<T> type, ToLongFunction<T> encode, Function<Long, T> decode) {
@@ -105,7 +148,10 @@ public final class OrderedCodecs {
 
   private static Codec<?> ofSimple(Class<?> type) {
     Codec<?> codec = type.isEnum() ? ofEnum(type) : SIMPLE.get(MethodType.methodType(type).wrap().returnType());
-    if (codec == null) {
+    if (type == OffsetDateTime.class || type == ZonedDateTime.class) {
+      throw new IllegalArgumentException(
+          type.getName() + " has no order as a key, since one moment has many of them: use an Instant");
+    } else if (codec == null) {
       throw new IllegalArgumentException(type.getName() + " has no order as a key: give a Codec, or use an enum, "
           + String.join(", ", SIMPLE.keySet().stream().map(Class::getSimpleName).sorted().toList())
           + " or a record of these");
@@ -137,32 +183,43 @@ public final class OrderedCodecs {
     } catch (NoSuchMethodException | RuntimeException e) { // also a module that does not open its package
       throw new IllegalArgumentException("the record " + type.getName() + " cannot be a key: " + e.getMessage(), e);
     }
-    return sampled(type, exact(type, key -> {
+    return new RecordKeys<>(type, constructor, components, exact(type, key -> {
       Buffer bytes = Buffer.buffer();
       components.forEach(component -> appendEscaped(bytes, component.encode(key)));
       return bytes;
-    }, bytes -> construct(constructor, components, split(bytes))));
+    }, bytes -> {
+      List<Buffer> parts = split(bytes);
+      return construct(constructor, components, i -> components.get(i).codec().decode(parts.get(i)));
+    }));
   }
 
-  /** Warns of a record whose keys cannot be decoded. Its rows are still found by their keys, but cannot be listed. */
-  private static <T> Codec<T> sampled(Class<T> type, Codec<T> codec) {
-    ValueWarnings.Sample sample = new ValueWarnings.Sample();
-    return Codecs.of(type, codec.contentType(), key -> {
-      Buffer bytes = codec.encode(key);
-      if (sample.takesNext(bytes.length())) {
-        try {
-          codec.decode(bytes);
-        } catch (IllegalArgumentException e) {
-          ValueWarnings.report("the key " + type.getName() + " is changed by its constructor or an accessor");
-        }
+  /** Refuses a key that would be listed as another one, or could not be listed at all. */
+  private record RecordKeys<T>(Class<T> type, Constructor<T> constructor, List<Component<?>> components,
+      Codec<T> unchecked) implements Codecs.Typed<T> {
+    @Override
+    public Buffer encode(T key) {
+      Buffer bytes = unchecked.encode(key);
+      T rebuilt = construct(constructor, components, i -> components.get(i).of(key));
+      if (!rebuilt.equals(key) || !components.stream().allMatch(each -> each.of(key).equals(each.of(rebuilt)))) {
+        throw new IllegalArgumentException("the key " + type.getName() + " is changed by its constructor or an"
+            + " accessor when it is read: compute its components before you call the constructor");
       }
       return bytes;
-    }, codec::decode);
+    }
+
+    @Override
+    public T decode(Buffer bytes) {
+      return unchecked.decode(bytes);
+    }
   }
 
   private record Component<C>(Method accessor, Codec<C> codec) {
-    @SuppressWarnings("unchecked") // the codec is that of the accessor's type
     Buffer encode(Object key) {
+      return codec.encode(of(key));
+    }
+
+    @SuppressWarnings("unchecked") // the codec is that of the accessor's type
+    C of(Object key) {
       C value;
       try {
         value = (C) accessor.invoke(key);
@@ -172,13 +229,13 @@ public final class OrderedCodecs {
       if (value == null) {
         throw new IllegalArgumentException("the component " + accessor.getName() + " is null");
       }
-      return codec.encode(value);
+      return value;
     }
   }
 
-  private static <T> T construct(Constructor<T> constructor, List<Component<?>> components, List<Buffer> parts) {
+  private static <T> T construct(Constructor<T> constructor, List<Component<?>> components, IntFunction<?> valueAt) {
     Object[] values = new Object[components.size()];
-    Arrays.setAll(values, i -> components.get(i).codec().decode(parts.get(i)));
+    Arrays.setAll(values, valueAt);
     try {
       return constructor.newInstance(values);
     } catch (ReflectiveOperationException e) {

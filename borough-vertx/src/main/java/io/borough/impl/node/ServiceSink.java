@@ -4,6 +4,7 @@ import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.OrderedRequests;
+import io.borough.impl.encoding.JsonDepth;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.error.Failures;
@@ -29,12 +30,15 @@ record ServiceSink<T>(BatchCall call, OrderedRequests requests) implements Order
     if (item == null) {
       throw ErrorCode.INVALID_ARGUMENT.failure("an item for " + call.name() + " is null");
     }
+    Buffer line;
     try {
-      return JsonValues.toLine(item, call.item());
+      line = JsonValues.toLine(item, call.item());
     } catch (RuntimeException e) { // whatever Jackson or a method of the item throws
       throw ErrorCode.INVALID_ARGUMENT.failure(
           "an item for " + call.name() + " has no JSON form: " + Failures.messageOf(e), e);
     }
+    JsonDepth.require("the list with an item for " + call.name(), line, -1); // alone, and not with its whole batch
+    return line;
   }
 
   @Override

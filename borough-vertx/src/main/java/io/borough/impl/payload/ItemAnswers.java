@@ -158,7 +158,7 @@ public final class ItemAnswers<I, A> {
   private void take(Buffer line) {
     I item;
     try {
-      item = JsonLines.item(line, itemType);
+      item = JsonLines.input(line, itemType);
     } catch (Throwable e) { // also whatever the constructor of the item's class throws
       linesEnded = true;
       linesFailure = JsonLines.unreadable(STREAM, taken + 1, e);

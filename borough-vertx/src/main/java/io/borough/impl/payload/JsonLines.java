@@ -4,6 +4,7 @@ import io.borough.ItemStream;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.encoding.JsonDepth;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.error.Failures;
 import io.borough.impl.flow.FedStream;
@@ -58,6 +59,14 @@ public final class JsonLines {
   @SuppressWarnings("unchecked") // the type is that of T
   public static <T> T item(Buffer line, Type type) {
     return (T) (type == RawLine.class ? new RawLine(line) : JsonValues.fromLine(line, type));
+  }
+
+  /** Reads an item of a request as {@link #item} does, and refuses one that is too deep. */
+  static <T> T input(Buffer line, Type type) {
+    if (type != RawLine.class) {
+      JsonDepth.require("it", line, 0);
+    }
+    return item(line, type);
   }
 
   /** Returns what the reader of a stream is told whose next item cannot be sent. Asking again would not help. */
@@ -330,7 +339,7 @@ public final class JsonLines {
     @Override
     protected T open(Buffer line) {
       try {
-        T item = item(line, type);
+        T item = origin == Origin.REQUEST ? input(line, type) : item(line, type);
         itemCount++;
         reportProgress(source); // one buffer may have thousands of items
         return item;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import io.borough.Payload;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.encoding.JsonDepth;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.error.Failures;
@@ -59,9 +60,12 @@ final class BusArguments {
     JsonText json = body instanceof JsonText text ? text : JsonText.of(BodyCodec.encode(body).bytes());
     Overload single = overloads.stream().filter(each -> each.types().size() == 1).findAny().orElse(null);
     if (json.isArray()) {
-      return single != null && isList(single.types().get(0)) ? array(List.of(json.bytes().toString())) : json;
+      json = single != null && isList(single.types().get(0)) ? array(List.of(json.bytes().toString())) : json;
+    } else if (BusTypes.FIELDS.equals(request.headers().get(BusTypes.CALL))) {
+      json = ofObject(json, overloads, single);
     }
-    return BusTypes.FIELDS.equals(request.headers().get(BusTypes.CALL)) ? ofObject(json, overloads, single) : json;
+    JsonDepth.require("an argument", json.bytes(), json.isArray() ? 1 : 0); // the sender could not tell what wraps it
+    return json;
   }
 
   /** The fields are the arguments if they have the parameters' names. Otherwise the object is the only argument. */

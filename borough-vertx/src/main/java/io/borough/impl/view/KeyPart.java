@@ -4,12 +4,17 @@ import io.borough.codec.Codec;
 import io.vertx.core.buffer.Buffer;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.Year;
+import java.time.YearMonth;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.UUID;
@@ -33,7 +38,10 @@ record KeyPart(String name, String type) {
       new Form<>(Float.class, Float::valueOf), new Form<>(LocalDate.class, LocalDate::parse),
       new Form<>(LocalTime.class, LocalTime::parse), new Form<>(Instant.class, Instant::parse),
       new Form<>(Duration.class, Duration::parse), new Form<>(LocalDateTime.class, LocalDateTime::parse),
-      new Form<>(UUID.class, UUID::fromString))
+      new Form<>(UUID.class, UUID::fromString), new Form<>(Character.class, KeyPart::parseCharacter),
+      new Form<>(Year.class, text -> Year.of(Integer.parseInt(text))), new Form<>(MonthDay.class, MonthDay::parse),
+      new Form<>(YearMonth.class, KeyPart::parseMonth), new Form<>(BigInteger.class, BigInteger::new),
+      new Form<>(BigDecimal.class, BigDecimal::new))
       .collect(Collectors.toMap(form -> form.type().getSimpleName(), form -> form));
 
   private record Form<T>(Class<T> type, Function<String, T> parse, Function<T, String> print) {
@@ -91,6 +99,18 @@ record KeyPart(String name, String type) {
       throw new IllegalArgumentException("neither true nor false");
     }
     return Boolean.valueOf(text);
+  }
+
+  private static Character parseCharacter(String text) {
+    if (text.length() != 1) {
+      throw new IllegalArgumentException("not one character");
+    }
+    return text.charAt(0);
+  }
+
+  /** A year of more than four digits is printed without the sign that the parser demands. */
+  private static YearMonth parseMonth(String text) {
+    return YearMonth.parse(text.matches("\\d{5,}-\\d\\d") ? "+" + text : text);
   }
 
   @Override

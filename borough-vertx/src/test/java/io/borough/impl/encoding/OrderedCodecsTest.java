@@ -9,15 +9,23 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.borough.codec.Codec;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.Year;
+import java.time.YearMonth;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The codecs of declared state. */
@@ -79,10 +87,61 @@ class OrderedCodecsTest {
     assertThat(hex(Key.class, new Key("a", 1))).isEqualTo("610000" + "80" + "00ff".repeat(6) + "010000");
   }
 
+  record Priced(BigDecimal price, char grade) {}
+
+  record Folded(String user) {
+    @Override
+    public String user() {
+      return user.toLowerCase(Locale.ROOT);
+    }
+  }
+
+  @Test
+  void decimalsSortByTheirNumbersAndKeepTheirScales() {
+    List<BigDecimal> decimals = Stream.of("-1E+2147483647", "-100", "-10.5", "-10", "-10.00", "-9.99", "-1E-999999999",
+        "0E+3", "0", "0.00", "1E-2147483647", "0.001", "1", "1.0", "1.00", "1.01", "9", "1E+1", "10", "1E+999999999")
+        .map(BigDecimal::new).toList();
+    assertAscending(BigDecimal.class, decimals);
+    assertAscending(Priced.class, decimals.stream().map(price -> new Priced(price, 'a')).toList());
+    assertAscending(BigInteger.class, Stream.of("-100", "-11", "-10", "-9", "0", "9", "10", "11", "9".repeat(1_000))
+        .map(BigInteger::new).toList());
+    assertThat(hex(BigDecimal.class, new BigDecimal("12.30"))).isEqualTo("03800000000000000231323301" + "80000002");
+    assertThat(hex(BigInteger.class, BigInteger.valueOf(-120))).isEqualTo("017ffffffffffffffccecdfe");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Codec.ordered(BigInteger.class).encode(BigInteger.ONE.shiftLeft(100_000_000)))
+        .withMessageContaining("1000 digits");
+    assertThatIllegalArgumentException().isThrownBy(() -> Codec.ordered(BigDecimal.class)
+        .decode(Buffer.buffer(HexFormat.of().parseHex("03800000007fffffff3101" + "80000000"))));
+  }
+
+  @Test
+  void monthsYearsAndCharactersSortAsTheyCompare() {
+    assertAscending(YearMonth.class, List.of(YearMonth.of(Year.MIN_VALUE, 1), YearMonth.of(-1, 12), YearMonth.of(0, 1),
+        YearMonth.of(2026, 12), YearMonth.of(2027, 1), YearMonth.of(Year.MAX_VALUE, 12)));
+    assertAscending(Year.class, List.of(Year.of(-1), Year.of(999), Year.of(2027)));
+    assertAscending(MonthDay.class, List.of(MonthDay.of(1, 31), MonthDay.of(2, 29), MonthDay.of(12, 1)));
+    assertAscending(char.class, List.of(Character.MIN_VALUE, 'a', Character.MAX_VALUE));
+    assertThat(List.of(hex(YearMonth.class, YearMonth.of(8, 6)), hex(Year.class, Year.of(101)),
+        hex(MonthDay.class, MonthDay.of(1, 1)), hex(Character.class, 'e'))).containsOnly("8000000000000065");
+  }
+
+  @Test
+  void aTimeWithAZoneIsRefusedInFavourOfAnInstant() {
+    assertThatIllegalArgumentException().isThrownBy(() -> Codec.ordered(OffsetDateTime.class))
+        .withMessageEndingWith("use an Instant");
+  }
+
+  @Test
+  void everyKeyThatItsAccessorChangesIsRefused() {
+    assertAscending(Folded.class, List.of(new Folded("ann")));
+    assertThatIllegalArgumentException().isThrownBy(() -> Codec.ordered(Folded.class).encode(new Folded("Ann")))
+        .withMessageContaining("Folded");
+  }
+
   @Test
   void bytesOfNoKeyAreRefused() {
     for (Class<?> type : List.of(Integer.class, Boolean.class, Instant.class, LocalDate.class, Status.class, Key.class,
-        UUID.class)) {
+        UUID.class, BigDecimal.class, BigInteger.class, YearMonth.class, MonthDay.class, Year.class, char.class)) {
       for (Buffer bytes : List.of(Buffer.buffer(), Buffer.buffer("a\0"), Codec.int64().encode(Long.MAX_VALUE))) {
         assertThatIllegalArgumentException().as("%s", type).isThrownBy(() -> Codec.ordered(type).decode(bytes));
       }

@@ -33,6 +33,7 @@ import io.borough.impl.payload.SentStreams;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.service.ActorCalls;
 import io.borough.impl.spi.ContextOfCall;
+import io.borough.impl.spi.KeyUpdates;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.wire.WireMessage;
@@ -46,6 +47,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,7 +62,7 @@ import java.util.stream.LongStream;
  * <p>Thread: the actor's context.
  */
 public class ReadableData extends ReceivedCall
-    implements TurnCalls.Source, ActorCalls.LoadedValues, KeptValue.Holder, ContextOfCall {
+    implements TurnCalls.Source, ActorCalls.LoadedValues, KeptValue.Holder, KeyUpdates.Reads, ContextOfCall {
   /** The most turns that wait for one another. */
   static final int MAX_CALL_DEPTH = 32;
 
@@ -382,6 +384,20 @@ public class ReadableData extends ReceivedCall
     return operations.watch(inOrder(() -> read(asked)));
   }
 
+  @Override
+  public Future<Buffer> getFirst(List<Buffer> places) {
+    return places.size() == 1 ? get(places.getFirst())
+        : operations.watch(inOrder(() -> readMany(possible(places)).map(ReadableData::firstOf)));
+  }
+
+  final List<Buffer> possible(List<Buffer> places) {
+    return partition.limits().possible(places);
+  }
+
+  static Buffer firstOf(List<Buffer> values) {
+    return values.stream().filter(Objects::nonNull).findFirst().orElse(null);
+  }
+
   static Buffer copy(Buffer bytes) {
     return bytes == null ? null : bytes.copy(); // the actor may change its own buffer before the turn ends
   }
@@ -449,7 +465,7 @@ public class ReadableData extends ReceivedCall
     return operations.watch(inOrder(() -> readMany(asked)));
   }
 
-  private Future<List<Buffer>> readMany(List<Buffer> keys) {
+  final Future<List<Buffer>> readMany(List<Buffer> keys) {
     if (hasEnded() || keys == null) {
       return Future.failedFuture(hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the keys are null"));
     }

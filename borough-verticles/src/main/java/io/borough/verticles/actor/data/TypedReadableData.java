@@ -1,23 +1,24 @@
 package io.borough.verticles.actor.data;
 
 import io.borough.Listing;
-import io.borough.ReadTurn;
 import io.borough.ScanOptions;
 import io.borough.TypedEntry;
 import io.borough.TypedReadTurn;
 import io.borough.codec.Codec;
+import io.borough.impl.encoding.KeyPlaces;
 import io.borough.impl.encoding.StateCodecs;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.Objects;
 
 /** Reads a partition's data with typed keys and values. Thread: the actor's context. */
 class TypedReadableData<K, V> implements TypedReadTurn<K, V> {
   final Codec<K> keys;
   final Codec<V> values;
-  private final ReadTurn data;
+  private final ReadableData data;
 
-  TypedReadableData(ReadTurn data, Codec<K> keys, Codec<V> values) {
+  TypedReadableData(ReadableData data, Codec<K> keys, Codec<V> values) {
     this.data = data;
     this.keys = Objects.requireNonNull(keys, "keys");
     this.values = Objects.requireNonNull(values, "values");
@@ -25,8 +26,8 @@ class TypedReadableData<K, V> implements TypedReadTurn<K, V> {
 
   @Override
   public Future<V> get(K key) {
-    Buffer stored = keys.encode(key);
-    return data.get(stored).map(value -> value == null ? null : decode(values, value, stored));
+    List<Buffer> places = KeyPlaces.toRead(keys, key);
+    return data.getFirst(places).map(value -> value == null ? null : decode(values, value, places.getFirst()));
   }
 
   @Override

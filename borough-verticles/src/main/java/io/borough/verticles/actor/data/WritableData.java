@@ -15,6 +15,8 @@ import io.borough.impl.client.write.BatchClient;
 import io.borough.impl.client.write.LateWrites;
 import io.borough.impl.client.write.Overlay;
 import io.borough.impl.command.Command;
+import io.borough.impl.encoding.JsonDepth;
+import io.borough.impl.encoding.KeyPlaces;
 import io.borough.impl.error.Failures;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -36,6 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -154,7 +157,35 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
   }
 
   @Override
-  public <T> Future<T> update(Buffer key, Function<Buffer, T> change) {
+  public <T> Future<T> update(List<Buffer> places, Function<Buffer, T> change) {
+    return places.size() == 1 ? updateKey(places.getFirst(), change)
+        : updateAll(possible(places), values -> change.apply(firstOf(values)));
+  }
+
+  @Override
+  public Buffer vacate(List<Buffer> places) {
+    if (places.size() > 1) {
+      List<Buffer> all = possible(places);
+      updateAll(all, values -> { // the delete of an absent key would be an item of every feed
+        IntStream.range(1, all.size()).filter(i -> values.get(i) != null).forEach(i -> delete(all.get(i)));
+        return null;
+      });
+    }
+    return places.getFirst();
+  }
+
+  private <T> Future<T> updateAll(List<Buffer> keys, Function<List<Buffer>, T> change) {
+    if (hasEnded()) {
+      return Future.failedFuture(lateWrite());
+    }
+    Context caller = CallerContext.of(calls().vertx());
+    updates = updates == null ? new Updates() : updates;
+    Future<List<Buffer>> ahead = readMany(keys);
+    return watched(caller, updates.update(() -> ahead.map(stored -> IntStream.range(0, keys.size())
+        .mapToObj(i -> own.decides(keys.get(i)) ? own.get(keys.get(i)) : stored.get(i)).toList()), change, caller));
+  }
+
+  private <T> Future<T> updateKey(Buffer key, Function<Buffer, T> change) {
     if (hasEnded()) {
       return Future.failedFuture(lateWrite());
     }
@@ -165,9 +196,15 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
       result = Future.succeededFuture(copy(cache().declared(ownKey))).map(change);
     } else {
       updates = updates == null ? new Updates() : updates;
-      result = updates.update(ownKey, change, caller);
+      Future<Buffer> ahead = read(ownKey); // at once, so that the reads of several updates overlap
+      result = updates.update(() -> ownKey != null && own.decides(ownKey) ? Future.succeededFuture(own.get(ownKey))
+          : ahead, change, caller);
     }
-    // No handler runs within the queue. A failure is always late, which shows whether the actor waits for it.
+    return watched(caller, result);
+  }
+
+  /** No handler runs within the queue. A failure is always late, which shows whether the actor waits for it. */
+  private <T> Future<T> watched(Context caller, Future<T> result) {
     return operations().watch(
         result.succeeded() ? Contexts.succeeded(caller, result.result()) : CallerContext.later(caller, result));
   }
@@ -258,6 +295,23 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
     }
   }
 
+  @Override
+  public Buffer withinDepth(String target, Codec<?> codec, Supplier<Buffer> encoding) {
+    try {
+      Buffer bytes = encoding.get();
+      if (!JsonDepth.isExceeded(codec, bytes) || origin().isMigration()) { // it copies what a release has stored
+        return bytes;
+      }
+    } catch (RuntimeException e) { // also anything that a user's codec throws
+      if (!JsonDepth.isCauseOf(e)) {
+        throw e;
+      }
+    }
+    return use(() -> {
+      throw JsonDepth.refusal("the JSON for " + target);
+    });
+  }
+
   private void requireOpen() {
     if (closed) {
       throw lateWrite();
@@ -336,14 +390,12 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
     }
 
     /** Calls a function with the value that the operations before it leave. */
-    <T> Future<T> update(Buffer key, Function<Buffer, T> change, Context caller) {
+    <F, T> Future<T> update(Supplier<Future<F>> former, Function<F, T> change, Context caller) {
       checkWaiting();
-      Future<Buffer> ahead = read(key); // at once, so that the reads of several updates overlap
       Promise<T> result = Promise.promise();
       queue.current().addUpdate(inner -> {
-        Future<Buffer> former = key != null && own.decides(key) ? Future.succeededFuture(own.get(key)) : ahead;
-        former.onComplete(found -> CallerContext.run(caller, () -> {
-          Future<Buffer> value = hasEnded() ? Future.failedFuture(isOver())
+        former.get().onComplete(found -> CallerContext.run(caller, () -> {
+          Future<F> value = hasEnded() ? Future.failedFuture(isOver())
               : found.failed() ? Future.failedFuture(found.cause()) : Future.succeededFuture(found.result());
           result.handle(value.map(bytes -> inner.call(caller, () -> change.apply(bytes))));
           inner.close();
@@ -414,30 +466,39 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
 
     @Override
     public TypedTurn<K, V> put(K key, V value) {
-      turn.put(keys.encode(key), values.encode(value));
+      List<Buffer> places = KeyPlaces.toWrite(keys, key);
+      Buffer bytes = encoded(value);
+      turn.put(turn.vacate(places), bytes);
       return this;
     }
 
     @Override
     public TypedTurn<K, V> put(K key, V value, Duration ttl) {
-      turn.put(keys.encode(key), values.encode(value), ttl);
+      List<Buffer> places = KeyPlaces.toWrite(keys, key);
+      Buffer bytes = encoded(value);
+      turn.put(turn.vacate(places), bytes, ttl);
       return this;
     }
 
     @Override
     public Future<V> update(K key, UnaryOperator<V> change) {
-      Buffer storedKey = copy(keys.encode(key));
-      return turn.update(storedKey, bytes -> {
+      List<Buffer> places = KeyPlaces.toWrite(keys, key).stream().map(ReadableData::copy).toList();
+      return turn.update(places, bytes -> {
         V next = change.apply(bytes == null ? null : values.decode(bytes));
-        turn.put(storedKey, values.encode(next));
+        Buffer changed = encoded(next);
+        turn.put(turn.vacate(places), changed);
         return next;
       });
     }
 
     @Override
     public TypedTurn<K, V> delete(K key) {
-      turn.delete(keys.encode(key));
+      turn.delete(turn.vacate(KeyPlaces.toRead(keys, key)));
       return this;
+    }
+
+    private Buffer encoded(V value) {
+      return turn.withinDepth("an entry", values, () -> values.encode(value));
     }
   }
 }

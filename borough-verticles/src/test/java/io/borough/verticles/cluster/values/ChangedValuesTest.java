@@ -371,6 +371,12 @@ public class ChangedValuesTest {
   }
 
   @Test
+  void aKeyThatItsConstructorChangesIsRefused() {
+    assertThat(Codec.ordered(Prefixed.class).encode(new Prefixed("#1")).length()).isPositive();
+    assertThatThrownBy(() -> Codec.ordered(Prefixed.class).encode(new Prefixed("1"))).hasMessageContaining("Prefixed");
+  }
+
+  @Test
   void aStoredKeyThatWasChangedIsStillRead() {
     assertThat(Codec.of(Account.class).decode(Buffer.buffer("{\"byCity\":{\"Key[city=x]\":1}}")).byCity)
         .containsOnlyKeys(new Key("Key[city=x]"));

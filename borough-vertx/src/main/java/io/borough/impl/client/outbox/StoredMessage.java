@@ -110,7 +110,8 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     if (payload == null || !payload.streamNames().isEmpty()) {
       throw ErrorCode.INVALID_ARGUMENT.failure(payload == null ? "the message is null" : "a message has no streams");
     }
-    PayloadParts parts = new PayloadStreams(null, null, Integer.MAX_VALUE).encode(payload);
+    PayloadParts parts =
+        PayloadStreams.withinDepth(payload, new PayloadStreams(null, null, Integer.MAX_VALUE).encode(payload));
     if (parts.body().length() > MAX_PAYLOAD_BYTES) {
       throw ErrorCode.PAYLOAD_TOO_LARGE.failure("a message of " + parts.body().length() + " bytes; at most "
           + MAX_PAYLOAD_BYTES + ": store more as a blob, and send its key");

@@ -11,12 +11,13 @@ import io.borough.TypedChangeStream;
 import io.borough.TypedEntry;
 import io.borough.TypedEntryStream;
 import io.borough.TypedPartition;
-import io.borough.WriteBatch;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.feed.FeedStream;
+import io.borough.impl.encoding.JsonDepth;
+import io.borough.impl.encoding.KeyPlaces;
 import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
@@ -63,23 +64,32 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
   @Override
   public Future<V> get(K key) {
     return guard(() -> {
-      Buffer stored = keys.encode(key);
-      return partition.get(stored).map(value -> decode(values, value, stored));
+      List<Buffer> places = toRead(key);
+      return (places.size() == 1 ? partition.get(places.getFirst())
+          : partition.getMany(places).map(PlacedWrites::first)).map(value -> decode(values, value, places.getFirst()));
     });
   }
 
   @Override
   public Future<TypedEntry<K, V>> getEntry(K key) {
-    return guard(() -> partition.getEntry(keys.encode(key)).map(entry -> entry == null ? null : entry(entry)));
+    return guard(() -> {
+      List<Buffer> places = toRead(key);
+      return (places.size() == 1 ? partition.getEntry(places.getFirst())
+          : partition.getEntries(places).map(PlacedWrites::first)).map(entry -> entry == null ? null : entry(entry));
+    });
   }
 
   @Override
   public Future<List<V>> getMany(List<K> asked) {
     return guard(() -> {
-      List<Buffer> stored = asked.stream().map(keys::encode).toList();
-      return partition.getMany(stored).map(found -> {
-        List<V> decoded = new ArrayList<>(found.size());
-        found.forEach(each -> decoded.add(decode(values, each, stored.get(decoded.size()))));
+      List<List<Buffer>> places = asked.stream().map(this::toRead).toList();
+      return partition.getMany(places.stream().flatMap(List::stream).toList()).map(found -> {
+        List<V> decoded = new ArrayList<>(places.size());
+        int at = 0;
+        for (List<Buffer> each : places) {
+          decoded.add(decode(values, PlacedWrites.first(found.subList(at, at + each.size())), each.getFirst()));
+          at += each.size();
+        }
         return decoded;
       });
     });
@@ -87,12 +97,16 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
 
   @Override
   public Future<Long> put(K key, V value) {
-    return guard(() -> partition.put(keys.encode(key), values.encode(value)));
+    return guard(() -> {
+      List<Buffer> places = toWrite(key);
+      return places.size() == 1 ? partition.put(places.getFirst(), encoded(value))
+          : writes().put(places, encoded(value)).write();
+    });
   }
 
   @Override
   public Future<Long> put(K key, V value, Duration ttl) {
-    return guard(() -> partition.put(keys.encode(key), values.encode(value), ttl));
+    return guard(() -> writes().put(toWrite(key), encoded(value), ttl).write());
   }
 
   @Override
@@ -101,8 +115,8 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
       if (all == null || keyOf == null) {
         throw ErrorCode.INVALID_ARGUMENT.failure(all == null ? "the values are null" : "the function of keys is null");
       }
-      WriteBatch batch = partition.batch();
-      all.forEach(value -> batch.put(keys.encode(key(keyOf, value)), values.encode(value)));
+      PlacedWrites batch = writes();
+      all.forEach(value -> batch.putCopy(toWrite(key(keyOf, value)), encoded(value)));
       return batch.write();
     });
   }
@@ -122,30 +136,30 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
       if (entries == null) {
         throw ErrorCode.INVALID_ARGUMENT.failure("the entries are null");
       }
-      WriteBatch batch = partition.batch();
-      entries.forEach((key, value) -> batch.put(keys.encode(key), values.encode(value)));
+      PlacedWrites batch = writes();
+      entries.forEach((key, value) -> batch.putCopy(toWrite(key), encoded(value)));
       return batch.write();
     });
   }
 
   @Override
   public Future<Long> delete(K key) {
-    return guard(() -> partition.delete(keys.encode(key)));
+    return guard(() -> writes().delete(toRead(key)).write());
   }
 
   @Override
   public Future<Long> compareAndPut(K key, V value, long expectedRevision) {
-    return guard(() -> partition.compareAndPut(keys.encode(key), values.encode(value), expectedRevision));
+    return guard(() -> writes().put(toWrite(key), encoded(value)).writeIf(expectedRevision));
   }
 
   @Override
   public Future<Long> compareAndPut(K key, V value, long expectedRevision, Duration ttl) {
-    return guard(() -> partition.compareAndPut(keys.encode(key), values.encode(value), expectedRevision, ttl));
+    return guard(() -> writes().put(toWrite(key), encoded(value), ttl).writeIf(expectedRevision));
   }
 
   @Override
   public Future<Long> compareAndDelete(K key, long expectedRevision) {
-    return guard(() -> partition.compareAndDelete(keys.encode(key), expectedRevision));
+    return guard(() -> writes().delete(toRead(key)).writeIf(expectedRevision));
   }
 
   @Override
@@ -163,6 +177,26 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
     return FeedStream.typed(calls.feed(options),
         change -> new TypedChange<>(decode(keys, change.key(), change.key()),
             decode(values, change.value(), change.key()), change));
+  }
+
+  private List<Buffer> toRead(K key) {
+    return calls.limits().possible(KeyPlaces.toRead(keys, key));
+  }
+
+  private List<Buffer> toWrite(K key) {
+    return calls.limits().possible(KeyPlaces.toWrite(keys, key));
+  }
+
+  private Buffer encoded(V value) {
+    Buffer bytes = values.encode(value);
+    if (JsonDepth.isExceeded(values, bytes)) {
+      throw JsonDepth.refusal("the JSON of a value");
+    }
+    return bytes;
+  }
+
+  private PlacedWrites writes() {
+    return new PlacedWrites(partition, calls);
   }
 
   private TypedEntry<K, V> entry(Entry entry) {

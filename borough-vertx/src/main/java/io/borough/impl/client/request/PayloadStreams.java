@@ -1,12 +1,14 @@
 package io.borough.impl.client.request;
 
 import io.borough.Payload;
+import io.borough.ServiceActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.encoding.JsonDepth;
 import io.borough.impl.flow.Sources;
 import io.borough.impl.flow.UncaughtInReaders;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -113,6 +115,21 @@ public final class PayloadStreams {
     }
     Buffer bytes = payload.rawBody() instanceof Buffer ? body.bytes().copy() : body.bytes(); // its own encoding
     return new PayloadParts(body.kind(), body.typeName(), bytes, headers, List.of());
+  }
+
+  /**
+   * Returns the encoded parts of a request, a message, a timer or a task's input.
+   *
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the body or an argument is too deep
+   */
+  public static PayloadParts withinDepth(Payload payload, PayloadParts parts) {
+    boolean isArray = parts.kind() == BodyCodec.KIND_JSON_ARRAY;
+    if ((isArray || parts.kind() == BodyCodec.KIND_JSON_OBJECT) && parts.body().length() > JsonDepth.MAX_LEVELS) {
+      MultiMap headers = payload.headers();
+      boolean listsArguments = headers.contains(ServiceActor.METHOD) && (isArray || headers.contains(BusTypes.CALL));
+      JsonDepth.require(listsArguments ? "an argument" : "the body", parts.body(), listsArguments ? 1 : 0);
+    }
+    return parts;
   }
 
   private BodyCodec.Encoded encoded(Object body) {

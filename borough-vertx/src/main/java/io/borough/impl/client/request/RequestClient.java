@@ -217,7 +217,7 @@ public final class RequestClient {
 
     /** Encodes the body and the headers, which the caller may change before the first attempt. */
     void encode() {
-      encoded = new PayloadStreams(transport, null, maxBodyBytes).encode(payload);
+      encoded = PayloadStreams.withinDepth(payload, new PayloadStreams(transport, null, maxBodyBytes).encode(payload));
       if (named && payload.rawBody() instanceof JsonText json && json.hasOrderedMap()) {
         PayloadParts sorted = ofRelease14(); // an equal map in another order is the same request
         digests = sorted == null ? digests : List.of(RequestHeads.ofSorted(sorted, principal));

@@ -9,6 +9,8 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Checks the sizes of arguments at the caller, before anything is sent. */
 public record SizeLimits(int maxKeyBytes, int maxValueBytes, int maxBatchBytes) {
@@ -42,6 +44,13 @@ public record SizeLimits(int maxKeyBytes, int maxValueBytes, int maxBatchBytes) 
     }
     return key.length() <= maxKeyBytes ? null
         : ErrorCode.KEY_TOO_LARGE.failure("a key of " + key.length() + " bytes; at most " + maxKeyBytes);
+  }
+
+  /** Returns a key's own place, which is the first, and those of its other places that are not too long for a key. */
+  public List<Buffer> possible(List<Buffer> places) {
+    return places.size() == 1 ? places
+        : Stream.concat(Stream.of(places.getFirst()), places.stream().skip(1).filter(each -> ofKey(each) == null))
+            .toList();
   }
 
   /** Returns the failure of an invalid value, or null. */

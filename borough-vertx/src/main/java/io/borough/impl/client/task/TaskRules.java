@@ -71,7 +71,8 @@ public final class TaskRules {
    *     has streams or cannot be encoded
    */
   public static Buffer encodeInput(Payload input, Principal principal) {
-    WireWriter wire = new WireWriter().int8(INPUT_VERSION).message(partsOf(input, "input"));
+    PayloadParts parts = PayloadStreams.withinDepth(input, partsOf(input, "input"));
+    WireWriter wire = new WireWriter().int8(INPUT_VERSION).message(parts);
     return StoredPrincipal.write(wire, principal).toBuffer();
   }
 

@@ -148,7 +148,7 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
       throw ErrorCode.INVALID_ARGUMENT.failure("the payload of a timer has streams");
     }
     PayloadParts parts = new PayloadStreams(null, null, MAX_PAYLOAD_BYTES).send(given);
-    return new StoredTimer(0, everyMs, 0, null, parts);
+    return new StoredTimer(0, everyMs, 0, null, PayloadStreams.withinDepth(given, parts));
   }
 
   /** Returns this timer with a schedule. */

@@ -4,6 +4,8 @@ import io.borough.Entry;
 import io.borough.cluster.impl.Sha256;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.codec.Java17Digits;
+import io.borough.impl.encoding.JsonDepth;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -11,6 +13,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /**
  * How a map's keys and values lie in its partition. An object is written by {@link ValueCodec}.
@@ -71,12 +74,19 @@ public final class EntryFormat {
       return new Key(List.of(versioned().appendBuffer(encoded.bytes())), Buffer.buffer(), comparable);
     }
     List<Buffer> forms = attempt(cannotStore("key", key), () -> KeyForms.of(encoded.readBack(), allowed));
-    return new Key(forms.stream().map(EntryFormat::hashed).toList(), encoded.bytes(), comparable);
+    List<Buffer> former = !Java17Digits.mayDifferIn(encoded.bytes()) ? List.of()
+        : attempt(cannotStore("key", key), () -> KeyForms.onJava17(key, allowed));
+    return new Key(Stream.concat(forms.stream(), former.stream()).distinct().map(EntryFormat::hashed).toList(),
+        encoded.bytes(), comparable);
   }
 
   /** Encodes a value. */
   public Encoded value(Object value) {
-    return encode("value", value);
+    Encoded encoded = encode("value", value);
+    if (encoded.bytes().getByte(0) == 'O' || encoded.bytes().getByte(0) == 'A') {
+      JsonDepth.require("the JSON of a map's value", encoded.bytes(), 0);
+    }
+    return encoded;
   }
 
   /** Returns the key of an entry of the partition. */

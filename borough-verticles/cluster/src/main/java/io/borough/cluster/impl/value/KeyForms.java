@@ -1,11 +1,15 @@
 package io.borough.cluster.impl.value;
 
+import io.borough.impl.codec.Java17Digits;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
@@ -41,6 +45,29 @@ final class KeyForms {
       }
     }
     return List.copyOf(forms);
+  }
+
+  /** Returns the forms that a JSON key has on Java 17, whose digits for some floats are read as another double. */
+  static List<Buffer> onJava17(Object key, AllowedClasses allowed) throws IOException, ReflectiveOperationException {
+    if (key.getClass() != JsonObject.class && key.getClass() != JsonArray.class) {
+      return List.of();
+    }
+    return of(ValueCodec.decode(ValueCodec.encode(withFloatsOfJava17(key)), allowed), allowed);
+  }
+
+  private static Object withFloatsOfJava17(Object json) {
+    return switch (json) {
+      case Float number -> Double.valueOf(Java17Digits.textOf(number));
+      case JsonObject object -> withFloatsOfJava17(object.getMap());
+      case JsonArray array -> withFloatsOfJava17(array.getList());
+      case List<?> list -> new JsonArray(list.stream().map(KeyForms::withFloatsOfJava17).toList());
+      case Map<?, ?> map -> {
+        JsonObject copy = new JsonObject();
+        map.forEach((name, value) -> copy.put(String.valueOf(name), withFloatsOfJava17(value)));
+        yield copy;
+      }
+      case null, default -> json;
+    };
   }
 
   /** Returns the form in which all twins are one object. */

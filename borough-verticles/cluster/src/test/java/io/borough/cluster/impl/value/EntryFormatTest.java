@@ -108,6 +108,19 @@ class EntryFormatTest {
   }
 
   @Test
+  void aJsonKeyWithAFloatIsAlsoSoughtWithTheDigitsOfJava17() {
+    assertThat(format.key(JsonObject.of("at", JsonArray.of(0x1p31f))).places())
+        .contains(format.key(new JsonObject("{\"at\":[2.14748365E9]}")).stored());
+  }
+
+  @Test
+  void aJsonValueHasAtMost200Levels() {
+    format.value(new JsonArray("[".repeat(200) + "]".repeat(200)));
+    assertThatThrownBy(() -> format.value(new JsonArray("[".repeat(201) + "]".repeat(201))))
+        .hasMessageContaining("200 levels");
+  }
+
+  @Test
   void objectsAreTheseBytes() {
     assertBytes("é", "54c3a9");
     assertBytes(true, "5a01");
