@@ -1,12 +1,14 @@
 package io.borough.verticles.actor.data;
 
 import io.borough.Listing;
+import io.borough.ReadTurn;
 import io.borough.ScanOptions;
 import io.borough.TypedEntry;
 import io.borough.TypedReadTurn;
 import io.borough.codec.Codec;
 import io.borough.impl.encoding.KeyPlaces;
 import io.borough.impl.encoding.StateCodecs;
+import io.borough.impl.spi.KeyUpdates;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -16,10 +18,12 @@ import java.util.Objects;
 class TypedReadableData<K, V> implements TypedReadTurn<K, V> {
   final Codec<K> keys;
   final Codec<V> values;
-  private final ReadableData data;
+  private final ReadTurn data;
+  private final KeyUpdates.Reads reads; // the same object
 
-  TypedReadableData(ReadableData data, Codec<K> keys, Codec<V> values) {
+  <D extends ReadTurn & KeyUpdates.Reads> TypedReadableData(D data, Codec<K> keys, Codec<V> values) {
     this.data = data;
+    this.reads = data;
     this.keys = Objects.requireNonNull(keys, "keys");
     this.values = Objects.requireNonNull(values, "values");
   }
@@ -27,7 +31,7 @@ class TypedReadableData<K, V> implements TypedReadTurn<K, V> {
   @Override
   public Future<V> get(K key) {
     List<Buffer> places = KeyPlaces.toRead(keys, key);
-    return data.getFirst(places).map(value -> value == null ? null : decode(values, value, places.getFirst()));
+    return reads.getFirst(places).map(value -> value == null ? null : decode(values, value, places.getFirst()));
   }
 
   @Override

@@ -4,8 +4,6 @@ import io.borough.Entry;
 import io.borough.cluster.impl.Sha256;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.codec.Java17Digits;
-import io.borough.impl.encoding.JsonDepth;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -13,6 +11,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +30,7 @@ public final class EntryFormat {
   private static final int MAX_PLAIN_KEY_BYTES = 256;
   private static final int HEAD_BYTES = 5;
   private static final int MAX_REASON_CHARS = 400;
+  private static final Pattern EXPONENT = Pattern.compile("\\dE");
 
   private final AllowedClasses allowed;
 
@@ -74,7 +74,7 @@ public final class EntryFormat {
       return new Key(List.of(versioned().appendBuffer(encoded.bytes())), Buffer.buffer(), comparable);
     }
     List<Buffer> forms = attempt(cannotStore("key", key), () -> KeyForms.of(encoded.readBack(), allowed));
-    List<Buffer> former = !Java17Digits.mayDifferIn(encoded.bytes()) ? List.of()
+    List<Buffer> former = !hasExponentInJson(encoded.bytes()) ? List.of()
         : attempt(cannotStore("key", key), () -> KeyForms.onJava17(key, allowed));
     return new Key(Stream.concat(forms.stream(), former.stream()).distinct().map(EntryFormat::hashed).toList(),
         encoded.bytes(), comparable);
@@ -82,11 +82,7 @@ public final class EntryFormat {
 
   /** Encodes a value. */
   public Encoded value(Object value) {
-    Encoded encoded = encode("value", value);
-    if (encoded.bytes().getByte(0) == 'O' || encoded.bytes().getByte(0) == 'A') {
-      JsonDepth.require("the JSON of a map's value", encoded.bytes(), 0);
-    }
-    return encoded;
+    return encode("value", value);
   }
 
   /** Returns the key of an entry of the partition. */
@@ -123,6 +119,10 @@ public final class EntryFormat {
     } catch (RuntimeException | StackOverflowError e) {
       return false; // its equals needs a transient field, for example
     }
+  }
+
+  private static boolean hasExponentInJson(Buffer object) {
+    return (object.getByte(0) == 'O' || object.getByte(0) == 'A') && EXPONENT.matcher(object.toString()).find();
   }
 
   private static boolean sameContents(Object held, Encoded expected) {

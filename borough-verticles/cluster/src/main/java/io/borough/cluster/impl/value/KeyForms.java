@@ -1,6 +1,5 @@
 package io.borough.cluster.impl.value;
 
-import io.borough.impl.codec.Java17Digits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -49,15 +48,12 @@ final class KeyForms {
 
   /** Returns the forms that a JSON key has on Java 17, whose digits for some floats are read as another double. */
   static List<Buffer> onJava17(Object key, AllowedClasses allowed) throws IOException, ReflectiveOperationException {
-    if (key.getClass() != JsonObject.class && key.getClass() != JsonArray.class) {
-      return List.of();
-    }
     return of(ValueCodec.decode(ValueCodec.encode(withFloatsOfJava17(key)), allowed), allowed);
   }
 
   private static Object withFloatsOfJava17(Object json) {
     return switch (json) {
-      case Float number -> Double.valueOf(Java17Digits.textOf(number));
+      case Float number -> Java17Floats.asRead(number);
       case JsonObject object -> withFloatsOfJava17(object.getMap());
       case JsonArray array -> withFloatsOfJava17(array.getList());
       case List<?> list -> new JsonArray(list.stream().map(KeyForms::withFloatsOfJava17).toList());

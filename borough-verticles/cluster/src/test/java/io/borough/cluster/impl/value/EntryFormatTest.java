@@ -114,13 +114,6 @@ class EntryFormatTest {
   }
 
   @Test
-  void aJsonValueHasAtMost200Levels() {
-    format.value(new JsonArray("[".repeat(200) + "]".repeat(200)));
-    assertThatThrownBy(() -> format.value(new JsonArray("[".repeat(201) + "]".repeat(201))))
-        .hasMessageContaining("200 levels");
-  }
-
-  @Test
   void objectsAreTheseBytes() {
     assertBytes("é", "54c3a9");
     assertBytes(true, "5a01");
