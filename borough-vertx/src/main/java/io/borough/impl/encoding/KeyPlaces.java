@@ -40,7 +40,8 @@ public final class KeyPlaces {
     Set<Buffer> places = new LinkedHashSet<>();
     Type type = StateCodecs.typeOf(codec);
     boolean isTree = codec == Codecs.JSON || codec == Codecs.JSON_ARRAY;
-    Spelling spelling = addSpellings(own, isTree ? KeyMarks.ofTree(key) : MarkingGenerator.marksOf(key, type), places);
+    KeyTraits traits = isTree ? KeyTraits.ofTree(key) : WatchingGenerator.traitsOf(key, type);
+    Spelling spelling = addSpellings(own, traits, places);
     if (writes) {
       requireFindable(spelling);
     }
@@ -54,20 +55,20 @@ public final class KeyPlaces {
   private static <K> Spelling addFormer(Codec<K> codec, K key, Type type, Set<Buffer> places) {
     try {
       Buffer former = codec.encode(key);
-      return places.contains(former) ? null : addSpellings(former, MarkingGenerator.marksOf(key, type), places);
+      return places.contains(former) ? null : addSpellings(former, WatchingGenerator.traitsOf(key, type), places);
     } catch (IllegalArgumentException e) { // the key has no such form
       return null;
     }
   }
 
-  private static Spelling addSpellings(Buffer json, KeyMarks marks, Set<Buffer> places) {
-    Spelling spelling = Spelling.of(json.toString(), marks);
+  private static Spelling addSpellings(Buffer json, KeyTraits traits, Set<Buffer> places) {
+    Spelling spelling = Spelling.of(json.toString(), traits);
     places.add(json);
     addEqual(spelling, places);
     if (Java17Digits.mayDifferIn(json)) {
       String onJava17 = spelling.text(Spelling.Scalar::onJava17, false);
       places.add(Buffer.buffer(onJava17));
-      addEqual(Spelling.of(onJava17, marks), places);
+      addEqual(Spelling.of(onJava17, traits), places);
     }
     return spelling;
   }

@@ -115,42 +115,43 @@ sealed interface Spelling {
   }
 
   /** Cuts the text that a codec has written. */
-  static Spelling of(String json, KeyMarks marks) {
+  static Spelling of(String json, KeyTraits traits) {
     try (JsonParser parser = JacksonCodec.createParser(json)) {
       parser.nextToken();
-      return read(json, parser, marks, false);
+      return read(json, parser, traits, false);
     } catch (IOException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
   }
 
   /** Reads the field or the value that begins at the parser's token. */
-  private static Spelling read(String json, JsonParser parser, KeyMarks marks, boolean inTree) throws IOException {
+  private static Spelling read(String json, JsonParser parser, KeyTraits traits, boolean inTree) throws IOException {
     JsonToken token = parser.currentToken();
     String content = parser.getText();
     int start = startOf(parser);
     if (token == JsonToken.FIELD_NAME) {
       parser.nextToken();
       List<String> gaps = List.of(json.substring(start, startOf(parser)), "");
-      return new Group(gaps, List.of(read(json, parser, marks, inTree)), false, content);
+      return new Group(gaps, List.of(read(json, parser, traits, inTree)), false, content);
     } else if (token.isNumeric()) {
-      return new Scalar(content, inTree && !marks.isOfJava17(content) ? equalNumbers(content) : List.of(content),
-          marks.onJava17().getOrDefault(content, content), "", new BigDecimal(content));
+      return new Scalar(content, inTree && !traits.isOfJava17(content) ? equalNumbers(content) : List.of(content),
+          traits.onJava17().getOrDefault(content, content), "", new BigDecimal(content));
     } else if (token.isScalarValue()) {
       String own = json.substring(start, endOf(parser));
       return new Scalar(own, List.of(own), own, content, null);
     }
     String pointer = parser.getParsingContext().pathAsPointer().toString();
-    boolean isTree = inTree || marks.trees().contains(pointer);
+    boolean isTree = inTree || traits.trees().contains(pointer);
     List<String> gaps = new ArrayList<>();
     List<Spelling> parts = new ArrayList<>();
     while (!parser.nextToken().isStructEnd()) {
       gaps.add(json.substring(start, startOf(parser)));
-      parts.add(read(json, parser, marks, isTree));
+      parts.add(read(json, parser, traits, isTree));
       start = endOf(parser);
     }
     gaps.add(json.substring(start, endOf(parser)));
-    return new Group(gaps, parts, isTree && token == JsonToken.START_OBJECT || marks.unordered().contains(pointer), "");
+    boolean isUnordered = isTree && token == JsonToken.START_OBJECT || traits.unordered().contains(pointer);
+    return new Group(gaps, parts, isUnordered, "");
   }
 
   private static int startOf(JsonParser parser) {

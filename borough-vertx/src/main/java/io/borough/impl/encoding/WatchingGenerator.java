@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds the {@link KeyMarks} of a key by watching how Jackson writes it. Needs jackson-databind. */
-final class MarkingGenerator extends JsonGeneratorDelegate {
-  private final KeyMarks marks;
+/** Finds the {@link KeyTraits} of a key by watching how Jackson writes it. Needs jackson-databind. */
+final class WatchingGenerator extends JsonGeneratorDelegate {
+  private final KeyTraits traits;
   private boolean beginsTree; // the next object or array is the content of a JsonObject or a JsonArray
 
-  private MarkingGenerator(JsonGenerator json, KeyMarks marks) {
+  private WatchingGenerator(JsonGenerator json, KeyTraits traits) {
     super(json, false); // so the content of a JsonObject passes here too
-    this.marks = marks;
+    this.traits = traits;
   }
 
-  static KeyMarks marksOf(Object key, Type type) {
-    KeyMarks marks = new KeyMarks();
-    JacksonObjects.visit(key, type, json -> new MarkingGenerator(json, marks));
-    return marks;
+  static KeyTraits traitsOf(Object key, Type type) {
+    KeyTraits traits = new KeyTraits();
+    JacksonObjects.visit(key, type, json -> new WatchingGenerator(json, traits));
+    return traits;
   }
 
   /** The serializers of Vert.x pass on the map or the list that their object wraps. */
@@ -40,7 +40,7 @@ final class MarkingGenerator extends JsonGeneratorDelegate {
   @Override
   public void writeStartObject(Object value) throws IOException {
     super.writeStartObject(value);
-    mark(value instanceof Map<?, ?> || value instanceof ObjectNode);
+    note(value instanceof Map<?, ?> || value instanceof ObjectNode);
   }
 
   @Override
@@ -51,35 +51,35 @@ final class MarkingGenerator extends JsonGeneratorDelegate {
   @Override
   public void writeStartArray(Object value) throws IOException {
     super.writeStartArray(value);
-    mark(value instanceof Set<?>);
+    note(value instanceof Set<?>);
   }
 
-  private void mark(boolean isUnordered) {
+  private void note(boolean isUnordered) {
     if (isUnordered) {
-      marks.unordered().add(getOutputContext().pathAsPointer().toString());
+      traits.unordered().add(getOutputContext().pathAsPointer().toString());
     }
     if (beginsTree) {
-      marks.trees().add(getOutputContext().pathAsPointer().toString());
+      traits.trees().add(getOutputContext().pathAsPointer().toString());
       beginsTree = false;
     }
   }
 
   @Override
   public void writeNumber(float number) throws IOException {
-    marks.addNumbers(number);
+    traits.addNumbers(number);
     super.writeNumber(number);
   }
 
   @Override
   public void writeNumber(double number) throws IOException {
-    marks.addNumbers(number);
+    traits.addNumbers(number);
     super.writeNumber(number);
   }
 
   @Override
   public void writeArray(double[] numbers, int offset, int length) throws IOException {
     for (int i = offset; i < offset + length; i++) {
-      marks.addNumbers(numbers[i]);
+      traits.addNumbers(numbers[i]);
     }
     super.writeArray(numbers, offset, length);
   }

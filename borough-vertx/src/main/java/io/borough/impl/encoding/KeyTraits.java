@@ -16,17 +16,17 @@ import java.util.Set;
  * @param trees the JsonObjects and JsonArrays, within which no object has an order, and 1 equals 1.0
  * @param onJava17 for the text of each float and double, the text that Java 17 writes
  */
-record KeyMarks(Set<String> unordered, Set<String> trees, Map<String, String> onJava17) {
-  KeyMarks() {
+record KeyTraits(Set<String> unordered, Set<String> trees, Map<String, String> onJava17) {
+  KeyTraits() {
     this(new HashSet<>(), new HashSet<>(), new HashMap<>());
   }
 
-  /** Returns the marks of a JsonObject or a JsonArray. Needs no jackson-databind. */
-  static KeyMarks ofTree(Object key) {
-    KeyMarks marks = new KeyMarks();
-    marks.trees.add("");
-    marks.addNumbers(key);
-    return marks;
+  /** Returns the traits of a JsonObject or a JsonArray. Needs no jackson-databind. */
+  static KeyTraits ofTree(Object key) {
+    KeyTraits traits = new KeyTraits();
+    traits.trees.add("");
+    traits.addNumbers(key);
+    return traits;
   }
 
   /** Returns whether only Java 17 writes this text for the key. For a float it is another number than the key has. */
