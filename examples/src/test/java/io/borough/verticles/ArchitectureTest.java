@@ -221,7 +221,7 @@ class ArchitectureTest {
     String allowed = String.join("|", "VertxMember", "Deployed\\$Member", // of Vert.x
         "RatisPatches", "RatisTimers", "LogWriters", "LogBackend", // of Ratis and of the log's backend
         "FailureCopies", // of the API's exceptions
-        "PartCopies", "RecordCodec", "ServiceProxies"); // of the records and interfaces that they are given
+        "PartCopies", "RecordCodec", "ServiceProxies", "ProxyInterfaces"); // of the classes that they are given
     noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().accessTargetWhere(describe("a member is found by its name", access ->
             access.getName().matches("getDeclared(Field|Method)|privateLookupIn"))).check(classes);

@@ -13,6 +13,7 @@ import io.borough.impl.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.streams.ReadStream;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -52,6 +53,7 @@ public final class ServiceInterface {
       List.of(Future.class, Promise.class, CompletionStage.class, java.util.concurrent.Future.class);
 
   private final Class<?> type;
+  private final ProxyInterfaces proxies;
   // By stored name and number of arguments. A method with added parameters has several numbers.
   private final Map<String, Map<Integer, ServiceOperation>> operations = new TreeMap<>();
   private final Set<String> internal = new HashSet<>(); // the stored names that no request may call
@@ -64,6 +66,11 @@ public final class ServiceInterface {
       throw refused("is not an interface");
     } else if (type.getTypeParameters().length > 0) {
       throw refused("has type parameters");
+    }
+    try {
+      proxies = new ProxyInterfaces(type);
+    } catch (IllegalArgumentException e) {
+      throw refused(e.getMessage());
     }
     ServiceTypes types = new ServiceTypes(type);
     List<ServiceOperation> declared = methods().stream().map(method -> operation(method, types)).toList();
@@ -102,6 +109,10 @@ public final class ServiceInterface {
 
   public Class<?> type() {
     return type;
+  }
+
+  Object newProxy(InvocationHandler handler) {
+    return proxies.newProxy(handler);
   }
 
   /** Returns the argument of a parent's type parameter, or throws {@link IllegalArgumentException} without one. */

@@ -13,7 +13,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -72,7 +71,7 @@ public final class ServiceProxies {
       Object result = call.apply(operation, arguments);
       return chains && operation.isFluent() ? proxy : result;
     };
-    return Proxy.newProxyInstance(served.type().getClassLoader(), new Class<?>[] {served.type()}, handler);
+    return served.newProxy(handler);
   }
 
   /** Calls a default method also of an interface that is not public, which {@link InvocationHandler} refuses. */
