@@ -1,6 +1,7 @@
 package io.borough.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.error.HandlerException;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 @BoroughTest(nodes = 1, strict = true, callSeconds = 60)
 class WorkflowRecipeTest {
   private static final Map<String, String> BOOKED = new ConcurrentHashMap<>(); // by the ids of the tasks
+  private static final List<String> REFUNDED = new CopyOnWriteArrayList<>();
   private static final Signal<String> NOTICE = Signal.of("notice", String.class);
   private static final Signal<String> REPLY = Signal.of("reply", String.class);
 
@@ -132,6 +134,63 @@ class WorkflowRecipeTest {
     return "no reply";
   }
   // end
+
+  sealed interface Charge {
+    record Paid(String receipt) implements Charge {}
+
+    record Declined() implements Charge {}
+  }
+
+  interface Bank {
+    Charge charge(long cents);
+
+    void refund(String receipt);
+  }
+
+  /** Declines more than 100 cents. */
+  private static final class FakeBank implements Bank {
+    @Override
+    public Charge charge(long cents) {
+      return cents > 100 ? new Charge.Declined() : new Charge.Paid("receipt " + cents);
+    }
+
+    @Override
+    public void refund(String receipt) {
+      REFUNDED.add(receipt);
+    }
+  }
+
+  // snippet: workflow-undo-if
+  static Charge pay(Flow flow, long cents) {
+    return flow.callBlockingTask("pay", Bank.class, bank -> bank.charge(cents)).undo((bank, charge) -> {
+      if (charge instanceof Charge.Paid paid) {
+        bank.refund(paid.receipt());
+      }
+    }).await();
+  }
+  // end
+
+  interface Sale extends Workflow<Long, String> {}
+
+  static final class SaleActor extends WorkflowActor<Long, String> implements Sale {
+    SaleActor() {
+      super(WorkflowDeclaration.named(Long.class, String.class, (flow, cents) -> {
+        pay(flow, cents);
+        throw new HandlerException(409, "SOLD_OUT", "nothing is left");
+      }));
+    }
+  }
+
+  @Test
+  void aPaidChargeIsRefundedAndADeclinedOneIsNot(Borough borough) {
+    for (long cents : new long[] {500, 70}) {
+      Sale sale = borough.service(Sale.class, "sale/" + cents);
+      assertThatThrownBy(() -> sale.start(cents).compose(_ -> Workflows.result(borough, sale)).await())
+          .hasMessageContaining("nothing is left");
+    }
+
+    assertThat(REFUNDED).containsExactly("receipt 70");
+  }
 
   // snippet: workflow-give-up
   static String entertain(Flow flow, String band) {
@@ -243,12 +302,14 @@ class WorkflowRecipeTest {
 
   @Deploy
   static Future<?> deploy(Borough node) {
-    return Future.all(deployParties(node),
+    node.tasks(Bank.class, _ -> new FakeBank(), new TaskOptions());
+    return Future.all(List.of(deployParties(node),
+        node.deployService("sale/*", Sale.class, SaleActor::new, new ActorOptions()),
         node.deployService("concert/*", Concert.class, ConcertActor::new, new ActorOptions()),
         node.deployService("tour/*", Touring.class, TouringActor::new, new ActorOptions()),
         node.deployService("outing/*", Outing.class, OutingActor::new, new ActorOptions()),
         node.deployService("quote/*", Quote.class, QuoteActor::new, new ActorOptions()),
-        node.deployService("rent/*", Rent.class, RentActor::new, new ActorOptions()));
+        node.deployService("rent/*", Rent.class, RentActor::new, new ActorOptions())));
   }
 
   private static Future<?> deployParties(Borough node) {

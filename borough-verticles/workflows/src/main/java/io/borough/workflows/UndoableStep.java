@@ -48,7 +48,8 @@ public sealed interface UndoableStep<S, R> extends Step<R> permits ReplayFlow.Ca
   /**
    * Names an undo that needs the step's result, as in {@code (bank, receipt) -> bank.refund(receipt)}.
    *
-   * @param undo as for {@link #undo(BlockingRun)}
+   * @param undo as for {@link #undo(BlockingRun)}, but it may make no call for a result that needs no undo, such as a
+   *     declined charge. The run stores that decision as it stores a call
    * @return this step
    */
   Step<R> undo(Undo<S, R> undo);
@@ -62,7 +63,7 @@ public sealed interface UndoableStep<S, R> extends Step<R> permits ReplayFlow.Ca
   @FunctionalInterface
   interface Undo<S, R> {
     /**
-     * Calls one method of the interface.
+     * Calls one method of the interface, or none if the result needs no undo.
      *
      * @param target only notes the call
      * @param result the step's result

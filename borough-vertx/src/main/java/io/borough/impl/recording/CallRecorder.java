@@ -40,6 +40,7 @@ final class CallRecorder<S> {
   private final Object function;
   private final Use use;
   private boolean isRequest;
+  private boolean isOptional;
   private Consumer<RecordedCall> encoder = RecordedCall::encodeRequest;
   private RecordedCall recorded;
   private int callCount;
@@ -60,6 +61,12 @@ final class CallRecorder<S> {
   /** Records for a caller who gets the call's failure, and who may call a {@link Shared} method. */
   CallRecorder<S> forRequest() {
     isRequest = true;
+    return this;
+  }
+
+  /** Lets the function make no call, for which {@link #record} returns null. */
+  CallRecorder<S> optional() {
+    isOptional = true;
     return this;
   }
 
@@ -86,7 +93,7 @@ final class CallRecorder<S> {
     }
     if (refusal != null) {
       throw refusal;
-    } else if (callCount != 1) {
+    } else if (callCount > 1 || callCount == 0 && !isOptional) {
       throw wrongCount("has called " + callCount);
     }
     return recorded;

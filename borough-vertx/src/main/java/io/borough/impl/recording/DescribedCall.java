@@ -106,6 +106,19 @@ public final class DescribedCall<R> {
   }
 
   /**
+   * Describes a call as {@link #ofAny} does, of a function that need not make one.
+   *
+   * @param service the interface
+   * @param call makes at most one call
+   * @param <S> the interface
+   * @return the description, or null without a call
+   */
+  public static <S> DescribedCall<?> ofAnyIfMade(Class<S> service, Consumer<S> call) {
+    RecordedCall recorded = RecordedCall.describeIfMade(service, call);
+    return recorded == null ? null : new DescribedCall<>(recorded);
+  }
+
+  /**
    * Describes a call that was stored, as the present interface reads it.
    *
    * @param service the interface

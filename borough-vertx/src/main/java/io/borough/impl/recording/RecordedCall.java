@@ -93,8 +93,16 @@ public final class RecordedCall {
 
   /** Returns that call with all forms of its arguments. */
   public static <S> RecordedCall describe(Class<S> service, Consumer<S> call) {
-    return new CallRecorder<>(service, call, CallRecorder.Use.DISCARDS).encodingBy(RecordedCall::encodeAllForms)
-        .record(call);
+    return describing(service, call).record(call);
+  }
+
+  /** Returns what {@link #describe} does, or null if the function makes no call. */
+  static <S> RecordedCall describeIfMade(Class<S> service, Consumer<S> call) {
+    return describing(service, call).optional().record(call);
+  }
+
+  private static <S> CallRecorder<S> describing(Class<S> service, Consumer<S> call) {
+    return new CallRecorder<>(service, call, CallRecorder.Use.DISCARDS).encodingBy(RecordedCall::encodeAllForms);
   }
 
   /** Reads a call from its method's stored name and its body. Throws when the interface cannot take it. */

@@ -49,6 +49,7 @@ public final class StepRow {
   public long revision; // of the turn that began the step; tells its callbacks from those before a drop or a rewind
   public Instant until; // of a sleep, a timeout, or a task that may give up
   public boolean undoable;
+  public boolean nothingToUndo; // its undo has seen the result and made no call, so it is not undoable any more
   public int undoes; // the number of the step that this one undoes, or 0
   public boolean detached; // of an undo that cannot be made, or whose step has given up: only the run's end awaits it
   public boolean undoSkipped; // the step has given up, and its undo needs the result
@@ -216,7 +217,7 @@ public final class StepRow {
         .with("digest", digest).with("values", values).with("order", order).with("cause", cause).with("task", task)
         .with("content", content).with("detached", detached).with("rivals", rivals.isEmpty() ? null : rivals)
         .with("winner", winner).with("report", report).with("undoSkipped", undoSkipped)
-        .with("undoService", undoService).with("holds", holds);
+        .with("undoService", undoService).with("holds", holds).with("nothingToUndo", nothingToUndo);
     if (undo != null) {
       json.with("undoMethod", undo.method()).with("undoDigest", undo.digest())
           .with("undoArguments", Objects.toString(undo.arguments(), null));
@@ -245,6 +246,7 @@ public final class StepRow {
     row.revision = fields.getLong("revision");
     row.until = json.time("until");
     row.undoable = fields.getBoolean("undoable", false);
+    row.nothingToUndo = fields.getBoolean("nothingToUndo", false);
     row.undoes = fields.getInteger("undoes", 0);
     row.signal = fields.getInteger("signal", 0);
     row.holds = fields.getBoolean("holds", false);

@@ -25,6 +25,9 @@ public record StoredUndo(String method, String digest, Buffer arguments) {
   /** Of the undos that one turn may write, as text that takes up to twice as much. */
   public static final int MAX_BYTES = 512 << 10;
 
+  /** Stands for the undo of a function that has seen its step's result, and made no call. It is never stored. */
+  public static final StoredUndo NOTHING = new StoredUndo(null, null, null);
+
   private static final JsonFactory PARSERS = new JsonFactory();
 
   /** Encodes the arguments, and throws what their encoding throws. */

@@ -5,6 +5,7 @@ import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.impl.StepRow;
 import io.borough.workflows.impl.StepRow.Kind;
 import io.borough.workflows.impl.StepRow.State;
+import io.borough.workflows.impl.StoredUndo;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -43,6 +44,11 @@ final class NamedUndos {
     DescribedCall<?> present = Replay.describing(run, List.of(step)).describedCall(step);
     call = storedCall(run, step); // the replay may have found the interface under another name
     return call != null ? call : present;
+  }
+
+  /** Returns whether the method's undo makes no call for the result of a step that has stored none. */
+  static boolean needsNone(Run<?, ?> run, StepRow step) {
+    return step.undo == null && Replay.describing(run, List.of(step)).described().get(step) == StoredUndo.NOTHING;
   }
 
   private static DescribedCall<?> storedCall(Run<?, ?> run, StepRow step) {

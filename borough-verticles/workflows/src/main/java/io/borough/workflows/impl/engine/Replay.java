@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -60,8 +61,9 @@ public final class Replay<I, R> {
   private static final int MAX_OUTCOME_BYTES = 1 << 20;
   private static final int MAX_UNDO_BYTES = 1 << 20;
   static final int MAX_ARGUMENT_BYTES = 2 << 20; // of one turn: half of what it may write by default
-  private static final String UNDO_ADVICE = ". The function of an undo must make exactly one call. Await an earlier"
-      + " step into a variable outside it, and put any condition into the called method";
+  private static final String UNDO_ADVICE = ". The function of an undo must make exactly one call of its"
+      + " first argument, or none if it takes the step's result and that needs no undo. Await an earlier step into a"
+      + " variable outside it, and put any condition that is not about the result around the call of undo";
   private static final String LARGE_DATA = "Keep large data in an actor, and pass its key";
 
   /** Ends the call of the method. It is shared, so it has no stack trace and takes no suppressed exceptions. */
@@ -116,6 +118,7 @@ public final class Replay<I, R> {
   private R result;
   private I nextInput;
   private NewStep undo;
+  private boolean undoesNothing; // the wanted undo has made no call
   private Claim claim;
   private boolean undoNeedsResult; // of a step that has given up, and so has none
 
@@ -244,6 +247,11 @@ public final class Replay<I, R> {
     return undo;
   }
 
+  /** Returns the step whose {@link #undo} was wanted if its result needs none, and otherwise null. */
+  StepRow withNothingToUndo() {
+    return undoesNothing && blockage == null ? undoing : null;
+  }
+
   /** Returns the call that the method has for an open or uncertain step, or null when it has not met the step. */
   DescribedCall<?> callOf(StepRow step) {
     return uncommitted.stream().filter(each -> each.row == step).findFirst().map(each -> each.call).orElse(null);
@@ -280,7 +288,7 @@ public final class Replay<I, R> {
     }
     boolean fits = hasMetAllStepsAndUndos();
     if (undoing != null && undoing.state == State.GAVE_UP ? undo != null || undoNeedsResult
-        : fits && run.hasStopped() && (undoing == null || undo != null)) {
+        : fits && run.hasStopped() && (undoing == null || undo != null || undoesNothing)) {
       blockage = null; // what the method does after its stored steps does not concern their undos
     } else if (blockage == null && !suspended) {
       end((HandlerException) thrown);
@@ -311,7 +319,7 @@ public final class Replay<I, R> {
       return false;
     }
     for (Call<?, ?> each : uncommitted) {
-      if (each.row.undoable && !each.hasUndo || each.row == undoing && undo == null) {
+      if (each.row.undoable && !each.hasUndo || each.row == undoing && undo == null && !undoesNothing) {
         block(CHANGED_CODE, each.row.name, "the method no longer has the undo of " + each.row);
         return false;
       }
@@ -358,7 +366,7 @@ public final class Replay<I, R> {
   private StepRow nextToUndo() {
     int lastUndone = run.lastUndone();
     return uncommitted.stream().filter(each -> each.hasUndo).map(each -> each.row)
-        .filter(row -> row.number < lastUndone && row.state == State.SUCCEEDED)
+        .filter(row -> row.number < lastUndone && row.state == State.SUCCEEDED && !row.nothingToUndo)
         .max(Comparator.comparingInt(row -> row.number)).orElse(null);
   }
 
@@ -769,6 +777,7 @@ public final class Replay<I, R> {
     private final int awaitsBefore = awaits;
     private boolean hasUndo;
     private boolean undoTakesResult;
+    private boolean undoMadeNoCall;
 
     private Call(StepRow row, Class<S> type, DescribedCall<T> call) {
       super(row);
@@ -842,14 +851,18 @@ public final class Replay<I, R> {
       row.undoable |= isNew(row);
       if (row == undoing) {
         DescribedCall<?> chosen = chooseUndo(function);
-        undo = newStep(row.newUndo(run.steps.size() + 1, chosen), chosen);
+        undoesNothing = chosen == null;
+        undo = undoesNothing ? null : newStep(row.newUndo(run.steps.size() + 1, chosen), chosen);
       } else if (describing.contains(row)) {
         tryUndo(function).filter(present -> row.undo != null || matcher.fitsWhatWasDone(row, present))
             .ifPresent(present -> {
               described.put(row, StoredUndo.of(present));
               describedCalls.put(row, present);
             });
-      } else if (hasArguments && row.digest != null) {
+        if (undoMadeNoCall) {
+          described.put(row, StoredUndo.NOTHING);
+        }
+      } else if (hasArguments && row.digest != null && !row.nothingToUndo) {
         undoable.add(row);
         if (isNew(row)) {
           undosOfBegun.put(row, () -> tryUndo(function));
@@ -857,7 +870,7 @@ public final class Replay<I, R> {
       }
     }
 
-    /** Prefers the stored undo, unless a release has replaced its method, or can no longer make it. */
+    /** Prefers the stored undo, unless a release has replaced its method, or can no longer make it. Null for none. */
     private DescribedCall<?> chooseUndo(BlockingRun<S> function) {
       if (row.undo != null) {
         DescribedCall<?> known = tryUndo(function).filter(present -> row.undo.isOf(present)
@@ -868,7 +881,7 @@ public final class Replay<I, R> {
         }
       }
       DescribedCall<?> present = describeUndo(function);
-      if (row.undo != null && row.undo.arguments() == null
+      if (present == null ? row.undo != null : row.undo != null && row.undo.arguments() == null
           || !encode(row, () -> matcher.fitsWhatWasDone(row, present))) {
         throw halt(CHANGED_CODE, row.name, "the undo of " + row + " may not undo what was done, because the method has"
             + " other arguments than when the step began, and the run has no stored undo that this code can make."
@@ -883,6 +896,10 @@ public final class Replay<I, R> {
       boolean wasSuspended = suspended;
       try {
         DescribedCall<?> present = describeUndo(function);
+        if (present == null) {
+          undoMadeNoCall = !suspended;
+          return Optional.empty();
+        }
         StoredUndo.of(present);
         return suspended ? Optional.empty() : Optional.of(present);
       } catch (Throwable e) { // the suspension, or anything that the application's code throws
@@ -897,16 +914,25 @@ public final class Replay<I, R> {
       }
     }
 
+    /** Returns null if the function has seen the step's result, and has decided to make no call. */
     private DescribedCall<?> describeUndo(BlockingRun<S> function) {
+      Consumer<S> recorded = target -> {
+        try {
+          function.run(target);
+        } catch (Exception e) {
+          throw faultyUndo(e);
+        }
+      };
       describedUndo = row;
       try {
-        return DescribedCall.ofAny(type, target -> {
-          try {
-            function.run(target);
-          } catch (Exception e) {
-            throw faultyUndo(e);
-          }
-        });
+        if (!undoTakesResult || row.state != State.SUCCEEDED) {
+          return DescribedCall.ofAny(type, recorded);
+        }
+        DescribedCall<?> made = DescribedCall.ofAnyIfMade(type, recorded);
+        if (made == null && UndoCode.ignoresTarget()) {
+          throw halt(FAULTY_CODE, row.name, "the undo of " + row + " never uses its first argument" + UNDO_ADVICE);
+        }
+        return made;
       } catch (RuntimeException e) { // the function has called no method, or several
         throw faultyUndo(e);
       } finally {

@@ -800,6 +800,10 @@ public final class Run<I, R> implements ReplayedRun {
     Replay<I, R> first = Replay.of(this);
     keepUndos(first);
     Replay<I, R> replay = first.withNextUndo();
+    while (replay.withNothingToUndo() != null) {
+      noteNothingToUndo(replay.withNothingToUndo());
+      replay = first.withNextUndo();
+    }
     if (begin(replay, replay.undo() == null ? List.of() : List.of(replay.undo()), at) && open.isEmpty()) {
       row.ended = at.now();
     }
@@ -810,6 +814,10 @@ public final class Run<I, R> implements ReplayedRun {
       keepUndos(Replay.of(this)); // a release may have added an undo since the last event
     }
     for (StepRow step : NamedUndos.pending(this)) {
+      if (NamedUndos.needsNone(this, step)) {
+        noteNothingToUndo(step);
+        continue;
+      }
       beginNamedUndo(step, at);
       if (row.blockedBy != null || !awaitsOnlyDetachedUndos()) {
         return;
@@ -849,12 +857,21 @@ public final class Run<I, R> implements ReplayedRun {
   private void keepUndos(Replay<I, R> replay) {
     Undos.missing(this, replay).forEach((step, undo) -> {
       boolean fits = StoredUndo.bytesOf(row.named ? changes.rows : steps) + undo.bytes() <= StoredUndo.MAX_BYTES;
-      if (fits || !row.named) {
+      if (undo == StoredUndo.NOTHING) {
+        noteNothingToUndo(step);
+      } else if (fits || !row.named) {
         step.undo = fits ? undo : undo.withoutArguments();
         step.undoService = row.named ? step.service.getName() : null;
         changes.rows.add(step);
       }
     });
+  }
+
+  /** Keeps the decision, as a call would be kept, so that no later code undoes what was never done. */
+  private void noteNothingToUndo(StepRow step) {
+    step.nothingToUndo = true;
+    step.undoable = false;
+    changes.rows.add(step);
   }
 
   /** A step that the turn refuses would fail the turn, which could then not store its event. */
@@ -872,7 +889,8 @@ public final class Run<I, R> implements ReplayedRun {
   /** Returns why the code would block the run as it is, or else a {@link Blockage#isWarning warning}, or null. */
   public WorkflowFailure check() {
     if (row.named && hasStopped()) {
-      return NamedUndos.pending(this).stream().filter(step -> NamedUndos.callOf(this, step) == null).findFirst()
+      return NamedUndos.pending(this).stream()
+          .filter(step -> NamedUndos.callOf(this, step) == null && !NamedUndos.needsNone(this, step)).findFirst()
           .map(step -> Blockage.CHANGED_CODE.at(step.name, NamedUndos.missing(step).getMessage())).orElse(null);
     }
     Replay<I, R> replay = hasStopped() ? Replay.of(this).withNextUndo() : Replay.of(this);

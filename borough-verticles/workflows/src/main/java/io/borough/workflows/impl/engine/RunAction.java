@@ -82,7 +82,9 @@ public enum RunAction {
       throw run.ended();
     }
     Replay<?, ?> replay = Replay.of(run);
-    List<NewStep> found = run.open().stream().filter(StepRow::needsOperator).map(step -> {
+    List<StepRow> waiting = run.open().stream().filter(StepRow::needsOperator).toList();
+    List<StepRow> needless = waiting.stream().filter(step -> isNeedlessUndo(step, run)).toList();
+    List<NewStep> found = waiting.stream().filter(step -> !needless.contains(step)).map(step -> {
       DescribedCall<?> call = callOf(step, run, replay);
       return new NewStep(step, call, call.arguments().length());
     }).toList();
@@ -90,11 +92,18 @@ public enum RunAction {
     if (obstacle != null) {
       throw notRetryable(obstacle.message());
     }
+    needless.forEach(undo -> run.succeeded(undo, null, at.now()));
     for (NewStep again : found) {
       if (run.hasRoom()) {
         run.reopen(again, at);
       }
     }
+  }
+
+  /** Returns whether a step is an undo that was missing, and for which the code makes no call. */
+  private static boolean isNeedlessUndo(StepRow step, Run<?, ?> run) {
+    return run.row.named && step.undoes != 0 && step.detached && (run.step(step.undoes).nothingToUndo
+        || NamedUndos.needsNone(run, run.step(step.undoes)));
   }
 
   private static DescribedCall<?> callOf(StepRow step, Run<?, ?> run, Replay<?, ?> replay) {

@@ -56,6 +56,6 @@ final class Undos {
 
   private static boolean differs(StepRow step, Replay<?, ?> describing) {
     DescribedCall<?> present = describing.describedCall(step);
-    return present != null && !step.undo.hasDigestOf(present);
+    return present == null ? describing.described().get(step) == StoredUndo.NOTHING : !step.undo.hasDigestOf(present);
   }
 }
