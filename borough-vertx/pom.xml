@@ -27,6 +27,11 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
+    <!-- An application's values have these two kinds of annotations, also where the node is only there at run time. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -111,6 +116,7 @@
                     <include>io.vertx:vertx-core-logging</include>
                     <include>io.netty:*</include>
                     <include>com.fasterxml.jackson.core:jackson-core</include>
+                    <include>com.fasterxml.jackson.core:jackson-annotations</include>
                     <include>org.jspecify:jspecify</include>
                   </includes>
                 </bannedDependencies>

@@ -139,7 +139,7 @@
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/*/io.netty/**</exclude>
                     <exclude>META-INF/maven/org.jctools/**</exclude>
-                    <exclude>org/jspecify/**</exclude> <!-- Micrometer brings these annotations too -->
+                    <exclude>org/jspecify/**</exclude> <!-- Borough brings these annotations too -->
                   </excludes>
                 </filter>
                 <filter>

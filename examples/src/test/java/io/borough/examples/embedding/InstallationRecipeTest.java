@@ -35,6 +35,8 @@ class InstallationRecipeTest {
     Path project = folder.resolve("visitors");
     Files.writeString(Files.createDirectories(project.resolve("src/main/java")).resolve("Visitors.java"),
         block(Path.of("../README.md"), "<!-- snippet: visitors -->\n```java"));
+    Files.writeString(project.resolve("src/main/java/Setup.java"),
+        InstallationPomTest.ANNOTATED + InstallationPomTest.WITH_MODULE);
     Files.writeString(project.resolve("build.gradle.kts"), block(PAGE, "```kotlin"));
     Files.writeString(project.resolve("pom.xml"), POM.formatted(block(PAGE, "```xml")));
     ExampleBuild build = new ExampleBuild(folder);
