@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.deser.Deserializers;
 import com.fasterxml.jackson.databind.deser.KeyDeserializers;
 import com.fasterxml.jackson.databind.ser.BasicSerializerFactory;
 import com.fasterxml.jackson.databind.ser.Serializers;
+import com.fasterxml.jackson.databind.type.ReferenceType;
 
 /** Tells which types the modules of the application's mapper handle: Borough's own forms yield to theirs. */
 final class ApplicationModules {
@@ -22,7 +23,9 @@ final class ApplicationModules {
   boolean writes(Class<?> raw) {
     JavaType type = mapper.constructType(raw);
     for (Serializers each : ((BasicSerializerFactory) mapper.getSerializerFactory()).getFactoryConfig().serializers()) {
-      if (each.findSerializer(mapper.getSerializationConfig(), type, describe(type)) != null) {
+      if (each.findSerializer(mapper.getSerializationConfig(), type, describe(type)) != null
+          || type instanceof ReferenceType reference && each.findReferenceSerializer(mapper.getSerializationConfig(),
+              reference, describe(type), null, null) != null) {
         return true;
       }
     }
@@ -33,7 +36,9 @@ final class ApplicationModules {
     JavaType type = mapper.constructType(raw);
     try {
       for (Deserializers each : reading().deserializers()) {
-        if (each.findBeanDeserializer(type, mapper.getDeserializationConfig(), describe(type)) != null) {
+        if (each.findBeanDeserializer(type, mapper.getDeserializationConfig(), describe(type)) != null
+            || type instanceof ReferenceType reference && each.findReferenceDeserializer(reference,
+                mapper.getDeserializationConfig(), describe(type), null, null) != null) {
           return true;
         }
       }
@@ -58,7 +63,7 @@ final class ApplicationModules {
   }
 
   private boolean isAdapted(JavaType type) {
-    return type.isReferenceType() || mapper.findMixInClassFor(type.getRawClass()) != null;
+    return mapper.getDeserializationConfig().findMixInClassFor(type.getRawClass()) != null;
   }
 
   private DeserializerFactoryConfig reading() {

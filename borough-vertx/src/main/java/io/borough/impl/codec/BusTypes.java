@@ -18,13 +18,15 @@ public final class BusTypes {
   public static final String EXPOSED = "exposed";
   /** A further value of that header, without which a leader of release 14 passes by the generated handler. */
   public static final String PROXY = "proxy";
+  /** A further value of that header: the caller has sent a record without a codec, and takes a record in reply. */
+  public static final String RECORDS = "records";
   /** Marks the call of a method for a client over HTTP that is no operator, and so gets no text of an exception. */
   public static final String OUTSIDE = "borough-outside";
   /** The header of a reply to an exposed address: the class of the numbers in a list, a set or a map. */
   public static final String ITEMS = "borough-bus-items";
   /** The header of the reply to such a call: the class of the result. */
   public static final String RESULT = "borough-bus-result";
-  /** The header of such a reply whose body is a record with a default codec on the bus: the record's class. */
+  /** The header of such a reply whose body is a record that the bus can carry: the record's class. */
   public static final String RECORD = "borough-bus-record";
   /** With this begins the type name of a body that no application has registered. No class has such a name. */
   public static final String PREFIX = "bus:";

@@ -24,6 +24,21 @@ import java.math.BigDecimal;
 public final class DecimalsAsText extends BeanSerializerModifier {
   private static final long serialVersionUID = 1L;
 
+  private final boolean needsWriter;
+
+  DecimalsAsText() {
+    this(true);
+  }
+
+  private DecimalsAsText(boolean needsWriter) {
+    this.needsWriter = needsWriter;
+  }
+
+  /** Returns the modifier for a mapper of the application, with which each writer gives text for a field's decimals. */
+  static DecimalsAsText ofProperties() {
+    return new DecimalsAsText(false);
+  }
+
   /** Returns a writer that sends the decimals within a value of this declared type as text. */
   public static ObjectWriter enable(ObjectWriter writer, JavaType declared) {
     return isUntyped(declared) ? writer : writer.withAttribute(DecimalsAsText.class, true);
@@ -38,16 +53,18 @@ public final class DecimalsAsText extends BeanSerializerModifier {
   public JsonSerializer<?> modifySerializer(SerializationConfig config, BeanDescription description,
       JsonSerializer<?> standard) {
     return description.getBeanClass() == BigDecimal.class && standard instanceof NumberSerializer number
-        ? new Serializer(number) : standard;
+        ? new Serializer(number, needsWriter) : standard;
   }
 
   private static final class Serializer extends StdScalarSerializer<BigDecimal> implements ContextualSerializer {
     private static final long serialVersionUID = 1L;
 
     private final NumberSerializer standard;
+    private final boolean needsWriter;
 
-    Serializer(NumberSerializer standard) {
+    Serializer(NumberSerializer standard, boolean needsWriter) {
       super(BigDecimal.class);
+      this.needsWriter = needsWriter;
       this.standard = standard;
     }
 
@@ -55,13 +72,13 @@ public final class DecimalsAsText extends BeanSerializerModifier {
     public JsonSerializer<?> createContextual(SerializerProvider provider, BeanProperty property)
         throws JsonMappingException {
       boolean asJackson = findFormatOverrides(provider, property, BigDecimal.class).hasShape()
-          || property != null && isUntyped(property.getType());
+          || (property == null ? !needsWriter : isUntyped(property.getType()));
       return asJackson ? standard.createContextual(provider, property) : this;
     }
 
     @Override
     public void serialize(BigDecimal number, JsonGenerator json, SerializerProvider provider) throws IOException {
-      if (provider.getAttribute(DecimalsAsText.class) == null) {
+      if (needsWriter && provider.getAttribute(DecimalsAsText.class) == null) {
         json.writeNumber(number);
         return;
       }

@@ -78,7 +78,8 @@ public final class JsonMappers {
   }
 
   /** Returns a new mapper. Unlike a copy, it shares its source's mix-ins and subtypes, also later ones. */
-  public static ObjectMapper derive(ObjectMapper source) {
+  public static ObjectMapper derive(ObjectMapper given) {
+    ObjectMapper source = ExportedForms.removeFrom(given);
     ObjectMapper mapper = new ObjectMapper(JsonLimits.withRoomForReplies(source.getFactory().copy()),
         ((DefaultSerializerProvider) source.getSerializerProvider()).copy(),
         new DefaultDeserializationContext.Impl(source.getDeserializationContext().getFactory()));

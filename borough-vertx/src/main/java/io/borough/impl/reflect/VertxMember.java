@@ -29,6 +29,8 @@ public enum VertxMember {
   // The bus does not list the classes that have default codecs.
   CODEC_MANAGER("eventbus.impl.EventBusImpl", "codecManager", Loss.CODECS),
   DEFAULT_CODECS("eventbus.impl.CodecManager", "defaultCodecMap", Loss.CODECS),
+  // The bus has one selector of codecs, and does not return it.
+  CODEC_SELECTOR("eventbus.impl.CodecManager", "codecSelector", "the event bus refuses a record without a codec"),
   // A message does not say which process has sent it, nor when its reply has been written.
   SENDER("eventbus.impl.clustered.ClusteredMessage", "sender", "each node takes a publish, and " + Loss.REPLIES),
   CREATE_REPLY("eventbus.impl.MessageImpl", "createReply(Object, DeliveryOptions)", Loss.REPLIES),

@@ -7,6 +7,7 @@ import io.borough.impl.codec.Elements;
 import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
+import io.borough.impl.encoding.WrittenRecord;
 import io.borough.impl.transport.bus.MessageInternals;
 import io.borough.options.RequestOptions;
 import io.vertx.core.MultiMap;
@@ -47,6 +48,9 @@ final class BusValues {
 
   /** Returns what a payload takes as it is, and any other object as its JSON. */
   private static Object asBody(Object body) {
+    if (body instanceof WrittenRecord written) {
+      return written.json();
+    }
     try {
       BodyCodec.contentType(body);
       return body;
@@ -72,6 +76,11 @@ final class BusValues {
     if (isJson ? name == null : isStandard(body)) {
       return reply.body();
     }
+    if (isJson && BusRecords.hasCarried(request) && isObject(body)
+        && MessageInternals.defaultCodecs(bus).keySet().stream().noneMatch(own -> own.getName().equals(name))) {
+      options.setCodecName(BusRecords.NAME);
+      return new WrittenRecord(name, JsonText.of(BodyCodec.encode(body).bytes()));
+    }
     Class<?> type = typeFor(bus, request, isJson ? name : body.getClass().getName(), options);
     if (!isJson) {
       return type != null ? body : BodyCodec.encode(body).bytes();
@@ -80,6 +89,10 @@ final class BusValues {
     }
     Object value = result != null && reply.body() instanceof JsonArray one ? one.getValue(0) : reply.body();
     return isStandard(value) || BusTypes.SCALARS.containsKey(value.getClass()) ? value : value.toString();
+  }
+
+  private static boolean isObject(Object json) {
+    return json instanceof JsonText text ? text.isObject() : json instanceof JsonObject;
   }
 
   /** Returns the class of a name if the sender of a request can receive its objects, or null. */

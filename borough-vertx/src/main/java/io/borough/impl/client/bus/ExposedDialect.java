@@ -44,7 +44,10 @@ record ExposedDialect(BusHost host, EventBus bus, String pattern, BusOptions set
     if (options.getPrincipal() == null && settings.isPrincipalRequired()) {
       throw ErrorCode.UNAUTHORIZED.failure("the address " + message.address() + " serves only users of a bridge");
     }
-    BusRequest request = BusValues.request(host, partition, message.body(), headers, options);
+    BusRequest request = BusValues.request(host, partition, BusRecords.bodyOf(message), headers, options);
+    if (BusRecords.hasCarried(message)) {
+      request.payload().headers().add(BusTypes.CALL, BusTypes.RECORDS);
+    }
     if (headers.contains(BusRequest.ACTION)) {
       request.payload().headers().add(BusTypes.CALL, BusTypes.EXPOSED).add(BusTypes.CALL, BusTypes.PROXY);
     }

@@ -55,6 +55,7 @@ public final class PayloadStreams {
   private volatile BoroughException cutBy; // or null
   private volatile ReaderFault readerFault; // null on the caller's side
   private boolean answersBus; // the request has come from an exposed address
+  private boolean answersRecord; // and was a record without a codec there
 
   /**
    * Makes the payload codec of one request, without streams.
@@ -110,7 +111,8 @@ public final class PayloadStreams {
   public PayloadParts encode(Payload payload) {
     BodyCodec.Encoded body = encoded(payload.rawBody());
     List<PayloadHeader> headers = headers(payload.headers());
-    if (answersBus && payload.rawBody() instanceof Record record && BusTypes.codecOf(record.getClass()) != null) {
+    if (answersBus && payload.rawBody() instanceof Record record
+        && (answersRecord || BusTypes.codecOf(record.getClass()) != null)) {
       headers.add(new PayloadHeader(BusTypes.RECORD, record.getClass().getName())); // its JSON does not name it
     }
     Buffer bytes = payload.rawBody() instanceof Buffer ? body.bytes().copy() : body.bytes(); // its own encoding
@@ -161,6 +163,7 @@ public final class PayloadStreams {
   public Payload receive(HandlerRequest request, Inbound<?> call) {
     Payload payload = receive(request.payload());
     answersBus = payload.headers().contains(BusTypes.CALL);
+    answersRecord = answersBus && payload.headers().getAll(BusTypes.CALL).contains(BusTypes.RECORDS);
     received.forEach(InboundStream::failOnUndeploy);
     if (request.idleTimeoutMs() > 0) {
       IdleDeadline deadline = new IdleDeadline(call.ticker(), request.idleTimeoutMs(), call.deadlineNanos());

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
+import io.borough.impl.codec.ExportedForms;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -66,7 +67,8 @@ final class ExampleValues {
       Map.entry(ZoneId.class, "UTC"),
       Map.entry(ZoneOffset.class, "Z"));
 
-  private final ObjectMapper mapper = DatabindCodec.mapper().copy(); // one that has seen a class ignores later mix-ins
+  // A mapper that has seen a class ignores later mix-ins.
+  private final ObjectMapper mapper = ExportedForms.removeFrom(DatabindCodec.mapper().copy());
   private final Set<Class<?>> enclosing = new HashSet<>();
   private int fields;
 

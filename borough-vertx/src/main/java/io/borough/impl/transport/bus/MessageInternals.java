@@ -11,6 +11,7 @@ import io.vertx.core.eventbus.impl.MessageConsumerImpl;
 import io.vertx.core.eventbus.impl.MessageImpl;
 import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
 import java.util.Map;
+import java.util.function.Function;
 
 /** What the addresses of a node need of the event bus, and Vert.x's API does not tell. Thread: any. */
 public final class MessageInternals {
@@ -35,6 +36,13 @@ public final class MessageInternals {
   public static Map<Class<?>, MessageCodec<Object, ?>> defaultCodecs(EventBus bus) {
     return VertxMember.DEFAULT_CODECS.read(VertxMember.CODEC_MANAGER.read(bus)) instanceof Map<?, ?> codecs
         ? (Map<Class<?>, MessageCodec<Object, ?>>) codecs : Map.of();
+  }
+
+  /** Returns the function that names the codec of a body without a default one; null when Vert.x hides it. */
+  @SuppressWarnings("unchecked") // it is the type of Vert.x's field
+  public static Function<Object, String> codecSelector(EventBus bus) {
+    return VertxMember.CODEC_SELECTOR.read(VertxMember.CODEC_MANAGER.read(bus)) instanceof Function<?, ?> selector
+        ? (Function<Object, String>) selector : null;
   }
 
   /** Returns the name of the application's codec that a message came by, or null. */

@@ -3,6 +3,7 @@ package io.borough.impl.transport.bus;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.encoding.BodyCodec;
+import io.borough.impl.encoding.WrittenRecord;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.FairShare;
 import io.borough.impl.memory.MemoryPlan;
@@ -144,6 +145,8 @@ public final class PlainReplies {
   private static long heldBytes(Object body) {
     if (body instanceof Buffer buffer) {
       return 2L * buffer.length();
+    } else if (body instanceof WrittenRecord written) {
+      return 2L * written.json().bytes().length();
     } else if (body instanceof JsonObject || body instanceof JsonArray) {
       Buffer json = BodyCodec.encode(body).bytes();
       return 2L * json.length() + BodyCodec.treeBytes(json);

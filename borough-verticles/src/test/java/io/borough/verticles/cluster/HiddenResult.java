@@ -1,0 +1,4 @@
+package io.borough.verticles.cluster;
+
+/** The result of {@link HiddenResults}. */
+record HiddenResult() {}
