@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BasicSerializerFactory;
 import com.fasterxml.jackson.databind.ser.DefaultSerializerProvider;
+import io.borough.impl.codec.sealed.SealedTypes;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,7 +45,7 @@ public final class ExportedForms {
           }
           return method.invoke(context, arguments);
         });
-    for (Module module : List.of(scalars, new OptionalTypes(application))) {
+    for (Module module : List.of(scalars, new OptionalTypes(application), new SealedTypes(() -> false))) {
       module.setupModule(noting);
     }
   }

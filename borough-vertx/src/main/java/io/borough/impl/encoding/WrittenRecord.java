@@ -8,6 +8,6 @@ public record WrittenRecord(String className, JsonText json) {
   /** Writes a record, or returns one that is written. Throws {@link IllegalArgumentException} without a JSON form. */
   public static WrittenRecord of(Object body) {
     return body instanceof WrittenRecord written ? written
-        : new WrittenRecord(body.getClass().getName(), JsonValues.toText(body, body.getClass()));
+        : new WrittenRecord(body.getClass().getName(), JsonValues.toText(body));
   }
 }

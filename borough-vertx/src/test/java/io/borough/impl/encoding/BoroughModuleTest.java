@@ -29,6 +29,12 @@ class BoroughModuleTest {
 
   record Bill(YearMonth month, Optional<String> note, OptionalInt days, List<BigDecimal> amounts) {}
 
+  sealed interface Standing {
+    record Trial() implements Standing {}
+
+    record Active(long cents) implements Standing {}
+  }
+
   private static ObjectMapper withModule() {
     return new ObjectMapper().registerModule(new BoroughModule());
   }
@@ -39,6 +45,18 @@ class BoroughModuleTest {
 
     assertThat(json).isEqualTo(JsonValues.toText(BILL, Bill.class).bytes().toString());
     assertThat(withModule().readValue(json, Bill.class)).isEqualTo(BILL);
+  }
+
+  @Test
+  void aSealedTypeHasItsNameOnceWithAndWithoutBoroughsMapper() throws IOException {
+    for (ObjectMapper mapper : List.of(withModule(), JsonMappers.derive(withModule()))) {
+      String json = mapper.writeValueAsString(new Standing.Active(5));
+
+      assertThat(json).isEqualTo("{\"type\":\"Active\",\"cents\":5}");
+      assertThat(mapper.readValue(json, Standing.class)).isEqualTo(new Standing.Active(5));
+      assertThat(mapper.convertValue(mapper.convertValue(new Standing.Trial(), Map.class), Standing.class))
+          .isEqualTo(new Standing.Trial());
+    }
   }
 
   @Test
@@ -62,6 +80,8 @@ class BoroughModuleTest {
     ObjectMapper rest = ExportedForms.removeFrom(withModule());
 
     assertThatThrownBy(() -> rest.writeValueAsString(BILL)).hasMessageContaining("jackson-datatype-jsr310");
+    assertThat(rest.getDeserializationConfig().getAnnotationIntrospector())
+        .isSameAs(new ObjectMapper().getDeserializationConfig().getAnnotationIntrospector());
   }
 
   @Test
