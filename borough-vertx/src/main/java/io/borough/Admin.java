@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes and lists the backups of a cluster, resumes one that was restored, finds out which code its stored state still
@@ -82,7 +83,7 @@ public interface Admin {
    *
    * @return completes when the cluster has agreed on it
    */
-  Future<Void> resume();
+  Future<@Nullable Void> resume();
 
   /**
    * Counts the timers, messages and tasks that will call the partitions of a pattern, by method and by name.
@@ -184,7 +185,7 @@ public interface Admin {
    * @param limit 1 to 1,000; {@link Listing#isCut(List)} tells whether more follow
    * @return the schedules. Fails with {@code INVALID_ARGUMENT}, and as a read does
    */
-  Future<List<ScheduleInfo>> schedules(String prefix, String after, int limit);
+  Future<List<ScheduleInfo>> schedules(String prefix, @Nullable String after, int limit);
 
   /**
    * Removes a {@linkplain Borough#schedule schedule of the cluster} that the code no longer has, and its open run.
@@ -193,7 +194,7 @@ public interface Admin {
    * @return completes when it is removed. Fails with {@code INVALID_ARGUMENT} while a running node has the schedule,
    *     with {@code NOT_FOUND}, and as a write does
    */
-  Future<Void> removeSchedule(String name);
+  Future<@Nullable Void> removeSchedule(String name);
 
   /**
    * Lists each name of tasks that has a function, a task or an operator's setting. The counts are the sums over the

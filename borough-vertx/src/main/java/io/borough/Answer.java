@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.error.HandlerException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The answer to a {@link Turn#ask question}, as the turn of its callback finds it in {@link Turn#answer}.
@@ -11,7 +12,8 @@ import io.borough.error.HandlerException;
  * @param refusal null after success. Otherwise why the question has not taken effect, as in {@link MessageFailure}
  * @param reply the receiver's reply to a question that was a payload; otherwise null, as after a refusal
  */
-public record Answer(String partition, String json, HandlerException refusal, Payload reply) {
+public record Answer(String partition, @Nullable String json, @Nullable HandlerException refusal,
+    @Nullable Payload reply) {
   /** The reason of the refusal when the result has more than 64 KiB, has streams, or is not that of a method. */
   public static final String UNUSABLE_RESULT = "UNUSABLE_RESULT";
 

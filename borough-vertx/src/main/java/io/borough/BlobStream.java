@@ -3,6 +3,7 @@ package io.borough;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a blob, as it was when {@link Partition#getBlob} read it.
@@ -32,7 +33,7 @@ public interface BlobStream extends ReadStream<Buffer> {
    *
    * @return null when it has none
    */
-  default Instant expiresAt() {
+  default @Nullable Instant expiresAt() {
     return null;
   }
 }

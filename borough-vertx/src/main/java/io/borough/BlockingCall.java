@@ -1,5 +1,7 @@
 package io.borough;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Names a call of a method with a plain result, as in {@code billing -> billing.charge(cents)}. The method is only
  * noted here, and runs later, so the checked exceptions that it declares need no handling. A function that tests,
@@ -10,7 +12,7 @@ package io.borough;
  * @see Turn#callBlockingTask
  */
 @FunctionalInterface
-public interface BlockingCall<T, R> {
+public interface BlockingCall<T, R extends @Nullable Object> {
   /**
    * Calls exactly one method.
    *

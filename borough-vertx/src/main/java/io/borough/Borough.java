@@ -28,6 +28,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node: one process's part of a cluster. It holds replicas (role DATA) or only asks (role CLIENT).
@@ -124,7 +126,7 @@ public interface Borough {
    *
    * @return the same future at every call, until the node was stopped
    */
-  Future<Void> start();
+  Future<@Nullable Void> start();
 
   /**
    * Starts the node as {@link #start()} does, with its handlers and actors: a data node enters the ring, leads shards
@@ -137,7 +139,7 @@ public interface Borough {
    * @return as {@link #start()}; fails also when the deployments do, whose time counts towards {@code startTimeoutMs},
    *     and with {@code INCOMPATIBLE_SCHEMA} when they would misread stored state or strand pending work
    */
-  default Future<Void> start(Supplier<Future<?>> deployments) {
+  default Future<@Nullable Void> start(Supplier<Future<?>> deployments) {
     return start().compose(started -> deployments.get()).mapEmpty();
   }
 
@@ -158,7 +160,7 @@ public interface Borough {
    * @param addresses host:port, as in {@code base}; at least one
    * @return completes when the node is UP in that cluster's ring
    */
-  Future<Void> join(List<String> addresses);
+  Future<@Nullable Void> join(List<String> addresses);
 
   /**
    * Leaves the cluster for good: moves every replica to another node, one at a time, and then stops.
@@ -171,7 +173,7 @@ public interface Borough {
    *
    * @return completes when the node is LEFT in the ring and has stopped; the same future while it is leaving
    */
-  Future<Void> leave();
+  Future<@Nullable Void> leave();
 
   /**
    * Sets a handler that is called once, on any thread, when this node has left its ring for good and has stopped. It is
@@ -180,7 +182,7 @@ public interface Borough {
    * @param handler the handler, or null
    * @return this
    */
-  Borough leftHandler(Handler<Void> handler);
+  Borough leftHandler(@Nullable Handler<@Nullable Void> handler);
 
   /**
    * Stops the node. It keeps its data and its place in the ring and may be started again.
@@ -205,14 +207,14 @@ public interface Borough {
    * @return completes when every port, file and thread of the node is closed; at once when it was not started. Fails
    *     then with {@code TIMEOUT} if {@code stopTimeoutMs} has cut off the {@code stop()} of a handler
    */
-  Future<Void> stop();
+  Future<@Nullable Void> stop();
 
   /**
    * Returns the node's id. It is kept in the data folder; a CLIENT's id lasts as long as this object.
    *
    * @return the id, the same after a restart; null until the first {@link #start()} has read or created it
    */
-  String nodeId();
+  @Nullable String nodeId();
 
   /**
    * Returns the partition with this name, whichever node holds it. Does no I/O; may be called before {@link #start()}.
@@ -274,7 +276,7 @@ public interface Borough {
    * @param limit how many at most, 1 to 1,000
    * @return the next outboxes, fewer than the limit only when there are no more
    */
-  Future<List<OutboxSummary>> outboxes(String prefix, String after, int limit);
+  Future<List<OutboxSummary>> outboxes(String prefix, @Nullable String after, int limit);
 
   /**
    * Returns those of the {@link #outboxes} that {@link OutboxSummary#needsAttention() need attention}. Outboxes that
@@ -285,7 +287,7 @@ public interface Borough {
    * @param limit how many at most, 1 to 1,000
    * @return the next outboxes, fewer than the limit only when there are no more
    */
-  Future<List<OutboxSummary>> outboxesNeedingAttention(String prefix, String after, int limit);
+  Future<List<OutboxSummary>> outboxesNeedingAttention(String prefix, @Nullable String after, int limit);
 
   /**
    * Sends a request to the handler on the node that leads a partition's shard, with the default {@link RequestOptions}.
@@ -376,7 +378,7 @@ public interface Borough {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the pattern is malformed or taken, {@code
    *     UNSUPPORTED} on a CLIENT
    */
-  Borough turns(String partitions, Function<Turn, Future<Payload>> turn);
+  Borough turns(String partitions, Function<Turn, Future<@Nullable Payload>> turn);
 
   /**
    * Lets functions answer the requests to partitions, as {@link #turns(String, Function)} does, with a second one for
@@ -388,7 +390,8 @@ public interface Borough {
    * @return this
    * @throws io.borough.error.RejectedException as {@link #turns(String, Function)} does
    */
-  Borough turns(String partitions, Function<Turn, Future<Payload>> turn, Function<ReadTurn, Future<Payload>> read);
+  Borough turns(String partitions, Function<Turn, Future<@Nullable Payload>> turn,
+      Function<ReadTurn, Future<@Nullable Payload>> read);
 
   /**
    * Registers the function of the durable tasks of a name, which turns start by {@link Turn#startTask}. To be called on
@@ -413,7 +416,7 @@ public interface Borough {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when an argument is null or the name is
    *     malformed or taken, {@code UNSUPPORTED} on a CLIENT
    */
-  Borough task(String name, TaskOptions options, Function<Task, Future<Payload>> function);
+  Borough task(String name, TaskOptions options, Function<Task, Future<@Nullable Payload>> function);
 
   /**
    * Registers each method of an interface as a durable {@link #task task}, which turns start by {@link
@@ -598,7 +601,7 @@ public interface Borough {
    * @return the result. Fails as {@link #request(String, Payload, RequestOptions)} does. Nothing is sent when it fails
    *     with what {@code call} has thrown, or with {@code INVALID_ARGUMENT} because {@code call} breaks these rules
    */
-  default <S, R> Future<R> call(Class<S> service, String partition, Function<S, R> call) {
+  default <S, R extends @Nullable Object> Future<R> call(Class<S> service, String partition, Function<S, R> call) {
     return call(service, partition, new RequestOptions(), call);
   }
 
@@ -613,7 +616,8 @@ public interface Borough {
    * @param <R> the result
    * @return the result
    */
-  default <S, R> Future<R> call(Class<S> service, String partition, RequestOptions options, Function<S, R> call) {
+  default <S, R extends @Nullable Object> Future<R> call(Class<S> service, String partition, RequestOptions options,
+      Function<S, R> call) {
     return ResultCalls.call(this::request, service, partition, options, call);
   }
 
@@ -626,7 +630,7 @@ public interface Borough {
    * @param <S> the interface
    * @return completes when the method has taken effect
    */
-  default <S> Future<Void> run(Class<S> service, String partition, Consumer<S> call) {
+  default <S> Future<@Nullable Void> run(Class<S> service, String partition, Consumer<S> call) {
     return run(service, partition, new RequestOptions(), call);
   }
 
@@ -640,7 +644,7 @@ public interface Borough {
    * @param <S> the interface
    * @return completes when the method has taken effect
    */
-  default <S> Future<Void> run(Class<S> service, String partition, RequestOptions options, Consumer<S> call) {
+  default <S> Future<@Nullable Void> run(Class<S> service, String partition, RequestOptions options, Consumer<S> call) {
     return ResultCalls.run(this::request, service, partition, options, call);
   }
 
@@ -747,8 +751,8 @@ public interface Borough {
    * @return a stream that begins when its handler is set
    * @throws io.borough.error.BoroughException {@code NOT_STARTED} or {@code STOPPED} unless this node runs
    */
-  <T, C extends Comparable<? super C>> Subscription<T> follow(C after,
-      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursor);
+  <T, C extends @Nullable Comparable<? super C>> Subscription<T> follow(C after,
+      Function<C, Future<ReadStream<T>>> subscribe, Function<T, @NonNull C> cursor);
 
   /**
    * Serves a pattern at an address of the event bus, as {@link #expose(String, String, BusOptions)} does with the
@@ -789,7 +793,7 @@ public interface Borough {
    * @param <T> the bodies
    * @return a new sender
    */
-  default <T> PartitionSender<T> sender(String partition) {
+  default <T extends @Nullable Object> PartitionSender<T> sender(String partition) {
     return sender(partition, new RequestOptions().setTimeoutMs(DeliveryOptions.DEFAULT_TIMEOUT));
   }
 
@@ -805,7 +809,7 @@ public interface Borough {
    * @throws io.borough.error.BoroughException when the node does not run, the name is invalid, or the options have a
    *     request id or are those of a read
    */
-  <T> PartitionSender<T> sender(String partition, RequestOptions options);
+  <T extends @Nullable Object> PartitionSender<T> sender(String partition, RequestOptions options);
 
   /**
    * Adds an interceptor for the requests that this node sends: those of {@link #request} and {@link #service}, of its
@@ -915,5 +919,5 @@ public interface Borough {
    * @param handler called on a context of the node; null to log them, which is the default
    * @return this
    */
-  Borough exceptionHandler(Handler<Throwable> handler);
+  Borough exceptionHandler(@Nullable Handler<Throwable> handler);
 }

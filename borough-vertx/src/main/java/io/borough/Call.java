@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.Future;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The caller and the deadline of a request, common to {@link Request} and {@link ReadTurn}. The turns of timers and
@@ -18,7 +19,7 @@ public interface Call {
    *     that the caller's node has chosen; for a message 64 such digits that no other message has; otherwise null
    *     without a caller, and when the caller's version sends no ids
    */
-  String id();
+  @Nullable String id();
 
   /**
    * Returns the node that has sent the request: for HTTP and the plain event bus, the node that has passed it on. A
@@ -27,7 +28,7 @@ public interface Call {
    * @return its {@link Borough#nodeId}; null without a caller, before that node has announced itself to this one, and
    *     after that node was lost
    */
-  String caller();
+  @Nullable String caller();
 
   /**
    * Returns the partition whose turn has {@link Turn#send(String, Payload) sent} the payload of this turn. Callers
@@ -35,7 +36,7 @@ public interface Call {
    *
    * @return the partition's name; null unless a message runs this turn
    */
-  default String sender() {
+  default @Nullable String sender() {
     return null;
   }
 
@@ -45,12 +46,12 @@ public interface Call {
    *
    * @return null when nobody is known, as in an activation or a migration
    */
-  default Principal principal() {
+  default @Nullable Principal principal() {
     return null;
   }
 
   /** {@return until when the caller waits for the reply, by this machine's clock; null without a caller} */
-  Instant deadline();
+  @Nullable Instant deadline();
 
   /**
    * Tells when the caller has gone without the reply: the deadline has passed, or this node has lost the caller's node
@@ -61,5 +62,5 @@ public interface Call {
    * @return completes on the context of the first call, and never fails. It does not complete when the handler's or the
    *     actor's future has completed before, nor without a caller
    */
-  Future<Void> cancelled();
+  Future<@Nullable Void> cancelled();
 }

@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One item of a {@link ChangeStream}: a change of a partition's entries, or a mark.
@@ -23,8 +24,9 @@ import java.time.Instant;
  *     each, and so are the entries that a shard lets expire at once, which may be of several partitions. True in marks
  *     and in the entries of a snapshot
  */
-public record Change(Kind kind, String partition, Buffer key, Buffer value, KeyRange range, long revision, Instant time,
-    Instant expiresAt, String requestId, boolean last) {
+public record Change(Kind kind, @Nullable String partition, @Nullable Buffer key, @Nullable Buffer value,
+    @Nullable KeyRange range, long revision, @Nullable Instant time, @Nullable Instant expiresAt,
+    @Nullable String requestId, boolean last) {
   /** What an item of a feed says. */
   public enum Kind {
     /** The key has this value, which may be the same as before. */

@@ -1,5 +1,7 @@
 package io.borough;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Where a change feed begins, and what it delivers. By default it begins now, and has every key with its value.
  *
@@ -33,7 +35,7 @@ public final class ChangeOptions {
   }
 
   /** {@return the cursor after which the feed begins, or null} */
-  public ChangeCursor getAfter() {
+  public @Nullable ChangeCursor getAfter() {
     return after;
   }
 
@@ -43,7 +45,7 @@ public final class ChangeOptions {
    * @param after of the same partition or prefix; null for none, which is the default
    * @return this
    */
-  public ChangeOptions setAfter(ChangeCursor after) {
+  public ChangeOptions setAfter(@Nullable ChangeCursor after) {
     this.after = after;
     return this;
   }
@@ -116,7 +118,7 @@ public final class ChangeOptions {
    * @param range null means every key, which is the default
    * @return this
    */
-  public ChangeOptions setRange(KeyRange range) {
+  public ChangeOptions setRange(@Nullable KeyRange range) {
     this.range = range == null ? KeyRange.all() : range;
     return this;
   }

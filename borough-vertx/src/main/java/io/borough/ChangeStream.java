@@ -3,6 +3,7 @@ package io.borough;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change feed: what is written to one partition, or to all partitions with a prefix, as a stream with backpressure.
@@ -45,11 +46,11 @@ import io.vertx.core.streams.ReadStream;
  */
 public interface ChangeStream extends ReadStream<Change>, ItemStream<Change> {
   @Override
-  ChangeStream exceptionHandler(Handler<Throwable> handler);
+  ChangeStream exceptionHandler(@Nullable Handler<Throwable> handler);
 
   /** Sets the handler of the changes. To remove that of a feed that is not paused closes the feed, as a pipe does. */
   @Override
-  ChangeStream handler(Handler<Change> handler);
+  ChangeStream handler(@Nullable Handler<Change> handler);
 
   @Override
   ChangeStream pause();
@@ -62,7 +63,7 @@ public interface ChangeStream extends ReadStream<Change>, ItemStream<Change> {
 
   /** Sets a handler that is never called, because a feed has no end. */
   @Override
-  ChangeStream endHandler(Handler<Void> endHandler);
+  ChangeStream endHandler(@Nullable Handler<@Nullable Void> endHandler);
 
   /**
    * Returns the position after the last write that was delivered whole. Within the handler's call for a write's
@@ -74,7 +75,7 @@ public interface ChangeStream extends ReadStream<Change>, ItemStream<Change> {
    * @return the position; null only for a feed without a cursor, before it has {@linkplain #started() started} or has
    *     delivered its {@link Change.Kind#SNAPSHOT_BEGIN}
    */
-  ChangeCursor cursor();
+  @Nullable ChangeCursor cursor();
 
   /**
    * Returns when the feed's position is fixed. The feed has every write that begins afterwards, as a change or in its
@@ -85,7 +86,7 @@ public interface ChangeStream extends ReadStream<Change>, ItemStream<Change> {
    *     while a shard is unavailable. Fails as the feed does if that happens first, and with {@code STOPPED} when the
    *     feed is closed first
    */
-  Future<Void> started();
+  Future<@Nullable Void> started();
 
   /**
    * Ends the feed without calling a handler. Closing again is no error.
@@ -93,5 +94,5 @@ public interface ChangeStream extends ReadStream<Change>, ItemStream<Change> {
    * @return completes on the caller's context, when no handler will be called any more. Never fails
    */
   @Override
-  Future<Void> close();
+  Future<@Nullable Void> close();
 }

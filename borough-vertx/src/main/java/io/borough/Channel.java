@@ -19,6 +19,7 @@ import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stream to write to, whose items come out of its {@linkplain #reader() reader} in their order.
@@ -109,7 +110,7 @@ public final class Channel<T> implements WriteStream<T> {
    *     failed, and with {@code INVALID_ARGUMENT} after {@link #end()}
    */
   @Override
-  public Future<Void> write(T item) {
+  public Future<@Nullable Void> write(T item) {
     Write<T> write = new Write<>(Sources.keep(item), bytesOf(item), Promise.promise());
     Throwable refusal;
     boolean failsNow;
@@ -136,14 +137,14 @@ public final class Channel<T> implements WriteStream<T> {
    *     failed
    */
   @Override
-  public Future<Void> end() {
+  public Future<@Nullable Void> end() {
     queue.end();
     wake();
     return PullStream.forCaller(outcome.future());
   }
 
   @Override
-  public Future<Void> end(T last) {
+  public Future<@Nullable Void> end(T last) {
     Future<Void> written = write(last);
     Future<Void> all = end();
     return written.compose(taken -> all);
@@ -191,7 +192,7 @@ public final class Channel<T> implements WriteStream<T> {
    * its next write.
    */
   @Override
-  public Channel<T> drainHandler(Handler<Void> handler) {
+  public Channel<T> drainHandler(@Nullable Handler<@Nullable Void> handler) {
     Listener<Void> listener = Listener.of(handler);
     queue.setDrainHandler(listener == null ? null : drained -> Listener.call(listener, null));
     signalDrain();
@@ -200,7 +201,7 @@ public final class Channel<T> implements WriteStream<T> {
 
   /** Sets the handler that is called once when the reader gives up or the channel fails, also if that has happened. */
   @Override
-  public Channel<T> exceptionHandler(Handler<Throwable> handler) {
+  public Channel<T> exceptionHandler(@Nullable Handler<Throwable> handler) {
     Throwable known;
     synchronized (queue) {
       failureListener = Listener.of(handler);

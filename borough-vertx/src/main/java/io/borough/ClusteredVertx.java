@@ -4,6 +4,7 @@ import io.borough.impl.node.BoroughFactory;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.VertxBuilder;
 import io.vertx.core.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds an application's clustered Vert.x from the options of its node.
@@ -55,7 +56,7 @@ public final class ClusteredVertx {
    * @param config copied; null, which Vert.x's launcher has for a file that it cannot read, fails the build
    * @throws io.borough.error.RejectedException {@code PROVIDER_MISSING} when borough-verticles is not on the class path
    */
-  public static VertxBuilder builder(JsonObject config) {
+  public static VertxBuilder builder(@Nullable JsonObject config) {
     return BoroughFactory.vertxBuilder(config);
   }
 }

@@ -16,6 +16,7 @@ import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.BitSet;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The times of a schedule: a cron expression in a time zone, for {@link Turn#setCron(String, Cron, Payload)}.
@@ -178,7 +179,7 @@ public final class Cron {
 
   /** Returns whether the other schedule has the same {@link #expression} and {@link #zone}. */
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof Cron cron && expression.equals(cron.expression) && zone.equals(cron.zone);
   }
 

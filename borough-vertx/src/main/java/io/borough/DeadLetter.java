@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.error.HandlerException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Turn#send(String, Payload) message} that its receiver has refused. It has not taken effect, and never will.
@@ -18,7 +19,8 @@ import io.borough.error.HandlerException;
  *     turn has failed {@link io.borough.options.ActorOptions#setMaxMessageAttempts too often}
  * @param undoFailure of a letter that is kept, why the sender's turn for it has not succeeded; null in that turn
  */
-public record DeadLetter(long number, String receiver, Payload message, HandlerException refusal, String undoFailure) {
+public record DeadLetter(long number, String receiver, Payload message, HandlerException refusal,
+    @Nullable String undoFailure) {
   /** The reason of the refusal of a message whose turn has failed too often. */
   public static final String TOO_MANY_FAILURES = "TOO_MANY_FAILURES";
 

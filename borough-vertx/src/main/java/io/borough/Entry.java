@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A key, its value and the revision of the write that made it.
@@ -14,9 +15,9 @@ import java.time.Instant;
  * @param expiresAt when the time to live ends that the entry was written with, by the clock of the partition's shard;
  *     null when it has none. The entry is there until it is removed, which may be a little later
  */
-public record Entry(Buffer key, Buffer value, long revision, Instant expiresAt) {
+public record Entry(@Nullable Buffer key, @Nullable Buffer value, long revision, @Nullable Instant expiresAt) {
   /** Makes an entry without a time to live. */
-  public Entry(Buffer key, Buffer value, long revision) {
+  public Entry(@Nullable Buffer key, @Nullable Buffer value, long revision) {
     this(key, value, revision, null);
   }
 }

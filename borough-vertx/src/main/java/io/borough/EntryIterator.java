@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A scan that gives one entry at a time and can jump to a key. It sees the partition as it was when the scan began.
@@ -23,7 +24,7 @@ public interface EntryIterator {
    *
    * @return the entry; null at the end, also at every further call
    */
-  Future<Entry> next();
+  Future<@Nullable Entry> next();
 
   /**
    * Jumps: the next call of {@link #next()} gives the first entry at or after a key, or at or before it when the scan
@@ -43,5 +44,5 @@ public interface EntryIterator {
    * @return completes on the caller's context. Never fails: a snapshot whose node cannot be reached is freed there
    *     after {@code scanIdleMs}
    */
-  Future<Void> close();
+  Future<@Nullable Void> close();
 }

@@ -5,6 +5,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A scan as a stream: the entries of a range in key order, with backpressure, as the partition was when the scan began.
@@ -36,10 +37,10 @@ import java.util.function.Function;
  */
 public interface EntryStream extends ReadStream<Entry>, ItemStream<Entry> {
   @Override
-  EntryStream exceptionHandler(Handler<Throwable> handler);
+  EntryStream exceptionHandler(@Nullable Handler<Throwable> handler);
 
   @Override
-  EntryStream handler(Handler<Entry> handler);
+  EntryStream handler(@Nullable Handler<Entry> handler);
 
   @Override
   EntryStream pause();
@@ -51,7 +52,7 @@ public interface EntryStream extends ReadStream<Entry>, ItemStream<Entry> {
   EntryStream fetch(long amount);
 
   @Override
-  EntryStream endHandler(Handler<Void> endHandler);
+  EntryStream endHandler(@Nullable Handler<@Nullable Void> endHandler);
 
   /**
    * Returns this scan as a stream of other things, such as values or lines of text. It takes the scan over: set
@@ -72,5 +73,5 @@ public interface EntryStream extends ReadStream<Entry>, ItemStream<Entry> {
    *     node cannot be reached is freed there after {@code scanIdleMs}
    */
   @Override
-  Future<Void> close();
+  Future<@Nullable Void> close();
 }

@@ -4,6 +4,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Items for a partition's handler, and its answer to each of them. The exchange keeps each item until its answer has
@@ -46,7 +47,7 @@ public interface Exchange<I, A> extends WriteStream<I>, ItemStream<A> {
    *     {@code OVERLOADED} when a full queue holds 16,384 further items or 64 MiB
    */
   @Override
-  Future<Void> write(I item);
+  Future<@Nullable Void> write(I item);
 
   /**
    * Ends the items. Ending again is no error.
@@ -54,7 +55,7 @@ public interface Exchange<I, A> extends WriteStream<I>, ItemStream<A> {
    * @return completes when every answer has arrived, and the handler has ended its reply or its request has broken
    */
   @Override
-  Future<Void> end();
+  Future<@Nullable Void> end();
 
   /**
    * Writes all items of a stream and ends the exchange, as {@link ItemStream#pipeTo} does. If the source fails, the
@@ -63,7 +64,7 @@ public interface Exchange<I, A> extends WriteStream<I>, ItemStream<A> {
    * @param source is released when the exchange fails
    * @return completes as {@link #end()} does, and fails as soon as the source or the exchange has failed
    */
-  Future<Void> writeAll(ReadStream<I> source);
+  Future<@Nullable Void> writeAll(ReadStream<I> source);
 
   /**
    * Returns whether 1,024 items or 1 MiB are unanswered, or the exchange takes no more items. Fewer items fill the
@@ -82,21 +83,21 @@ public interface Exchange<I, A> extends WriteStream<I>, ItemStream<A> {
 
   /** Sets the handler that is called when a full queue has become half empty, or a full exchange has failed. */
   @Override
-  Exchange<I, A> drainHandler(Handler<Void> handler);
+  Exchange<I, A> drainHandler(@Nullable Handler<@Nullable Void> handler);
 
   /** Sets the reader's handler for the failure. A pipe from this exchange and {@code collect} replace it. */
   @Override
-  Exchange<I, A> exceptionHandler(Handler<Throwable> handler);
+  Exchange<I, A> exceptionHandler(@Nullable Handler<Throwable> handler);
 
   /**
    * Sets the handler of the answers. If answers wait for the exchange's timeout while it has no handler and is not
    * paused, the exchange fails with {@code INVALID_ARGUMENT}.
    */
   @Override
-  Exchange<I, A> handler(Handler<A> handler);
+  Exchange<I, A> handler(@Nullable Handler<A> handler);
 
   @Override
-  Exchange<I, A> endHandler(Handler<Void> handler);
+  Exchange<I, A> endHandler(@Nullable Handler<@Nullable Void> handler);
 
   @Override
   Exchange<I, A> pause();
@@ -109,5 +110,5 @@ public interface Exchange<I, A> extends WriteStream<I>, ItemStream<A> {
 
   /** Cancels both directions without calling a handler of the answers. Open writes fail with {@code STREAM_RESET}. */
   @Override
-  Future<Void> close();
+  Future<@Nullable Void> close();
 }

@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.vertx.core.Future;
+import org.jspecify.annotations.Nullable;
 
 /** An address of the event bus at which a node or a client serves a pattern: see {@link Borough#expose}. */
 public interface ExposedAddress {
@@ -16,5 +17,5 @@ public interface ExposedAddress {
    *
    * @return completes when no message is open
    */
-  Future<Void> close();
+  Future<@Nullable Void> close();
 }

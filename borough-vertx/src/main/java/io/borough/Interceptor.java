@@ -4,6 +4,7 @@ import io.borough.error.HandlerException;
 import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Code around every call of a node: see {@link Borough#interceptOutgoing} and {@link Borough#interceptIncoming}.
@@ -69,6 +70,6 @@ public interface Interceptor<C extends Invocation> {
      * @return completes on the call's context with the reply, which is null when there is none, or with the failure. A
      *     turn has not been committed then: see {@link Invocation.Incoming#outcome}
      */
-    Future<Payload> proceed();
+    Future<@Nullable Payload> proceed();
   }
 }

@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call as an {@link Interceptor} sees it.
@@ -42,7 +43,7 @@ public interface Invocation {
    * @return what the caller names by {@link ServiceActor#METHOD}, which may not exist; for a task and its result, the
    *     task's name; otherwise null
    */
-  String method();
+  @Nullable String method();
 
   /**
    * Returns the headers of the call's payload. What an interceptor changes before it proceeds is seen by the later
@@ -54,14 +55,14 @@ public interface Invocation {
   MultiMap headers();
 
   /** {@return on whose behalf the call is made, as {@link Call#principal} says; null when nobody is known} */
-  default Principal principal() {
+  default @Nullable Principal principal() {
     return null;
   }
 
   /** A call on the node that runs it. */
   interface Incoming extends Invocation {
     /** {@return the partition that has sent the message, as {@link Call#sender()} does; otherwise null} */
-    String sender();
+    @Nullable String sender();
 
     /** {@return whether the request has taken effect before, and gets its stored reply without a turn} */
     boolean isReplay();
@@ -84,6 +85,6 @@ public interface Invocation {
      * @return completes on the call's context when the turn is committed, the reply of a read or a handler is sent, or
      *     a task's function has succeeded; fails with a {@link io.borough.error.BoroughException} otherwise
      */
-    Future<Void> outcome();
+    Future<@Nullable Void> outcome();
   }
 }

@@ -10,6 +10,7 @@ import io.vertx.core.streams.WriteStream;
 import java.util.Objects;
 import java.util.concurrent.Flow;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A read stream that its reader can close, and that converts to and from a {@link Flow.Publisher}.
@@ -57,7 +58,7 @@ public interface ItemStream<T> extends ReadStream<T> {
    *
    * @return completes on the caller's context, when no handler will be called any more. Never fails
    */
-  Future<Void> close();
+  Future<@Nullable Void> close();
 
   /**
    * Returns this stream as a publisher for one subscriber, who takes the stream over. The subscriber's demand is the
@@ -85,7 +86,7 @@ public interface ItemStream<T> extends ReadStream<T> {
    * an {@link Exchange}. Unlike with {@link #pipe}, the destination may be a file or a socket of another thread.
    */
   @Override
-  default Future<Void> pipeTo(WriteStream<T> destination) {
+  default Future<@Nullable Void> pipeTo(WriteStream<T> destination) {
     if (destination instanceof Exchange<T, ?> exchange) {
       return exchange.writeAll(this);
     }

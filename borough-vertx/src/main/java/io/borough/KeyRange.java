@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A range of keys. Keys are ordered as unsigned bytes, and a key comes before every longer key that it is a prefix of.
@@ -53,7 +54,7 @@ public final class KeyRange {
    * @param prefix the first bytes; empty or null means every key
    * @return a range
    */
-  public static KeyRange prefix(Buffer prefix) {
+  public static KeyRange prefix(@Nullable Buffer prefix) {
     return ALL.withPrefix(prefix);
   }
 
@@ -63,7 +64,7 @@ public final class KeyRange {
    * @param key the last key before the range, or null for no such bound
    * @return a range that differs in this bound
    */
-  public KeyRange gt(Buffer key) {
+  public KeyRange gt(@Nullable Buffer key) {
     return new KeyRange(bytes(key), gte, lt, lte, prefix);
   }
 
@@ -73,7 +74,7 @@ public final class KeyRange {
    * @param key the first key that may be in the range, or null for no such bound
    * @return a range that differs in this bound
    */
-  public KeyRange gte(Buffer key) {
+  public KeyRange gte(@Nullable Buffer key) {
     return new KeyRange(gt, bytes(key), lt, lte, prefix);
   }
 
@@ -83,7 +84,7 @@ public final class KeyRange {
    * @param key the first key after the range, or null for no such bound
    * @return a range that differs in this bound
    */
-  public KeyRange lt(Buffer key) {
+  public KeyRange lt(@Nullable Buffer key) {
     return new KeyRange(gt, gte, bytes(key), lte, prefix);
   }
 
@@ -93,7 +94,7 @@ public final class KeyRange {
    * @param key the last key that may be in the range, or null for no such bound
    * @return a range that differs in this bound
    */
-  public KeyRange lte(Buffer key) {
+  public KeyRange lte(@Nullable Buffer key) {
     return new KeyRange(gt, gte, lt, bytes(key), prefix);
   }
 
@@ -103,7 +104,7 @@ public final class KeyRange {
    * @param newPrefix the first bytes; empty or null means no prefix
    * @return a range that differs in its prefix
    */
-  public KeyRange withPrefix(Buffer newPrefix) {
+  public KeyRange withPrefix(@Nullable Buffer newPrefix) {
     return new KeyRange(gt, gte, lt, lte, newPrefix == null || newPrefix.length() == 0 ? null : bytes(newPrefix));
   }
 
@@ -112,7 +113,7 @@ public final class KeyRange {
    *
    * @return a copy, or null when absent
    */
-  public Buffer gt() {
+  public @Nullable Buffer gt() {
     return buffer(gt);
   }
 
@@ -121,7 +122,7 @@ public final class KeyRange {
    *
    * @return a copy, or null when absent
    */
-  public Buffer gte() {
+  public @Nullable Buffer gte() {
     return buffer(gte);
   }
 
@@ -130,7 +131,7 @@ public final class KeyRange {
    *
    * @return a copy, or null when absent
    */
-  public Buffer lt() {
+  public @Nullable Buffer lt() {
     return buffer(lt);
   }
 
@@ -139,7 +140,7 @@ public final class KeyRange {
    *
    * @return a copy, or null when absent
    */
-  public Buffer lte() {
+  public @Nullable Buffer lte() {
     return buffer(lte);
   }
 
@@ -148,7 +149,7 @@ public final class KeyRange {
    *
    * @return a copy, never empty, or null when there is none
    */
-  public Buffer prefix() {
+  public @Nullable Buffer prefix() {
     return buffer(prefix);
   }
 
@@ -166,7 +167,7 @@ public final class KeyRange {
    *
    * @return the smallest key past the range; null when the range has no end
    */
-  public Buffer endExclusive() {
+  public @Nullable Buffer endExclusive() {
     return buffer(end());
   }
 
@@ -235,7 +236,7 @@ public final class KeyRange {
 
   /** Ranges are equal when their bounds are equal. Two ranges with different bounds may hold the same keys. */
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof KeyRange range
         && Arrays.equals(gt, range.gt)
         && Arrays.equals(gte, range.gte)

@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.vertx.core.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The refusal of a {@link Turn#ask question}, as its callback gets it. Whatever the reason, the receiver has written
@@ -12,4 +13,4 @@ import io.vertx.core.json.JsonObject;
  * @param message what has happened, for people
  * @param body null for none
  */
-public record MessageFailure(String partition, int status, String reason, String message, JsonObject body) {}
+public record MessageFailure(String partition, int status, String reason, String message, @Nullable JsonObject body) {}

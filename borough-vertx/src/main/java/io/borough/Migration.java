@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One step of a partition's change to the next version: see {@link PartitionActor#migrateState}.
@@ -203,7 +204,7 @@ public final class Migration {
    * @return the time for {@link Table#put(Object, Object, Duration)}; null when the row does not expire
    * @throws IllegalStateException outside of such an action
    */
-  public Duration timeToLive() {
+  public @Nullable Duration timeToLive() {
     if (actor.conversion == null) {
       throw new IllegalStateException("timeToLive() is called outside of an action of forEachRow");
     }

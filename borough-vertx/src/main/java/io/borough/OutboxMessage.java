@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.error.HandlerException;
 import java.time.Duration;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Turn#send(String, Payload) message} that waits in its sender's outbox, as {@link Partition#outbox} lists it.
@@ -20,8 +21,8 @@ import java.time.Instant;
  * @param lastFailure the message of the last failure, or null
  * @param next when it is delivered again after a failure, or null
  */
-public record OutboxMessage(long number, String receiver, Payload message, HandlerException refusal, Instant due,
-    Duration age, int failures, String lastFailure, Instant next) {
+public record OutboxMessage(long number, String receiver, Payload message, @Nullable HandlerException refusal,
+    @Nullable Instant due, Duration age, int failures, @Nullable String lastFailure, @Nullable Instant next) {
   /** The failures after which a message counts as stuck. It is tried again all the same. */
   public static final int STUCK_FAILURES = 10;
   /** The age at which a message counts as stuck without failures, as when no node has its receiver's actor. */

@@ -3,6 +3,7 @@ package io.borough;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rows of a {@link Table}, as {@link TableRange#page(String, int)} reads them. A service's method may return a page.
@@ -14,7 +15,7 @@ import java.util.Map;
  * @param <K> the keys' type
  * @param <V> the values' type
  */
-public record Page<K, V>(List<Row<K, V>> rows, boolean more, String cursor) {
+public record Page<K, V>(List<Row<K, V>> rows, boolean more, @Nullable String cursor) {
   /** Copies the list. */
   public Page {
     rows = List.copyOf(rows);

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A named, ordered, durable key space, held by one shard and replicated with it.
@@ -78,7 +79,7 @@ public interface Partition {
    * @param key 0 to {@code maxKeyBytes} bytes
    * @return the value, perhaps empty; null when the key is absent
    */
-  Future<Buffer> get(Buffer key);
+  Future<@Nullable Buffer> get(Buffer key);
 
   /**
    * Reads a value.
@@ -91,7 +92,7 @@ public interface Partition {
    * @param options the consistency and the deadline of the read
    * @return the value, perhaps empty; null when the key is absent
    */
-  Future<Buffer> get(Buffer key, ReadOptions options);
+  Future<@Nullable Buffer> get(Buffer key, ReadOptions options);
 
   /**
    * Reads a value with its revision; linearizable.
@@ -99,7 +100,7 @@ public interface Partition {
    * @param key 0 to {@code maxKeyBytes} bytes
    * @return the entry; null when the key is absent
    */
-  Future<Entry> getEntry(Buffer key);
+  Future<@Nullable Entry> getEntry(Buffer key);
 
   /**
    * Reads a value with its revision.
@@ -108,7 +109,7 @@ public interface Partition {
    * @param options as for {@link #get(Buffer, ReadOptions)}
    * @return the entry; null when the key is absent
    */
-  Future<Entry> getEntry(Buffer key, ReadOptions options);
+  Future<@Nullable Entry> getEntry(Buffer key, ReadOptions options);
 
   /**
    * Reads many values as they were at one moment; linearizable.
@@ -119,7 +120,7 @@ public interface Partition {
    * @param keys at most 100,000 keys; a key may occur twice
    * @return as many values as keys, in their order, null where a key is absent
    */
-  Future<List<Buffer>> getMany(List<Buffer> keys);
+  Future<List<@Nullable Buffer>> getMany(List<Buffer> keys);
 
   /**
    * Reads many values with their revisions, as they were at one moment; linearizable. Fails as {@link #getMany} does.
@@ -127,7 +128,7 @@ public interface Partition {
    * @param keys at most 100,000 keys; a key may occur twice
    * @return as many entries as keys, in their order, null where a key is absent
    */
-  Future<List<Entry>> getEntries(List<Buffer> keys);
+  Future<List<@Nullable Entry>> getEntries(List<Buffer> keys);
 
   /**
    * Reads a range into a list, as {@link #scan(ScanOptions)} does.
@@ -249,7 +250,7 @@ public interface Partition {
    * @param <T> its result
    * @return the result of the run that has taken effect
    */
-  <T> Future<T> transact(Function<Transaction, Future<T>> work);
+  <T extends @Nullable Object> Future<T> transact(Function<Transaction, Future<T>> work);
 
   /**
    * Stores a stream of any length under a key, in the place of what the key has.
@@ -298,7 +299,7 @@ public interface Partition {
    * @return the bytes, or null when the key is absent. The stream is paused until it has a handler. Fails with {@code
    *     INVALID_ARGUMENT} when the key has a value that is no blob
    */
-  Future<BlobStream> getBlob(Buffer key);
+  Future<@Nullable BlobStream> getBlob(Buffer key);
 
   /**
    * Reads a range of a blob, without reading what lies before it; otherwise as {@link #getBlob(Buffer)}.
@@ -308,7 +309,7 @@ public interface Partition {
    * @param length the most bytes to read; {@link Long#MAX_VALUE} for all that follow
    * @return the bytes, or null when the key is absent. Fails with {@code INVALID_ARGUMENT} for a negative number
    */
-  Future<BlobStream> getBlob(Buffer key, long offset, long length);
+  Future<@Nullable BlobStream> getBlob(Buffer key, long offset, long length);
 
   /**
    * Describes a blob, at the cost of one {@link #get}.
@@ -316,7 +317,7 @@ public interface Partition {
    * @param key the key
    * @return null when the key is absent. Fails with {@code INVALID_ARGUMENT} when the key has a value that is no blob
    */
-  Future<BlobInfo> blobInfo(Buffer key);
+  Future<@Nullable BlobInfo> blobInfo(Buffer key);
 
   /**
    * Deletes what {@link #putBlob} has stored.
@@ -357,7 +358,7 @@ public interface Partition {
    * @param payload for the timer's turn: at most 64 KiB and no streams; null for none
    * @return the revision of the write, greater than every one before it in this partition
    */
-  Future<Long> setTimer(String id, Instant due, Payload payload);
+  Future<Long> setTimer(String id, Instant due, @Nullable Payload payload);
 
   /**
    * Sets a timer that runs again and again until it is cancelled; otherwise as {@link #setTimer}.
@@ -367,7 +368,7 @@ public interface Partition {
    * @param payload for the timer's turns, or null
    * @return the revision of the write, greater than every one before it in this partition
    */
-  Future<Long> setPeriodic(String id, Duration every, Payload payload);
+  Future<Long> setPeriodic(String id, Duration every, @Nullable Payload payload);
 
   /**
    * Sets a timer that runs at the times of a schedule, as {@link Turn#setCron(String, Cron, Payload)} does; otherwise
@@ -378,7 +379,7 @@ public interface Partition {
    * @param payload for the timer's turns, or null
    * @return the revision of the write, greater than every one before it in this partition
    */
-  Future<Long> setCron(String id, Cron cron, Payload payload);
+  Future<Long> setCron(String id, Cron cron, @Nullable Payload payload);
 
   /**
    * Returns {@link Turn#startTask tasks} of the partition, in the order of their keys as bytes; linearizable.
@@ -387,7 +388,7 @@ public interface Partition {
    * @param limit how many at most, 1 to 1,000
    * @return the next tasks. {@link Listing#isCut(List)} tells whether more follow
    */
-  Future<List<TaskInfo>> tasks(String after, int limit);
+  Future<List<TaskInfo>> tasks(@Nullable String after, int limit);
 
   /**
    * Cancels a task of the partition, as {@link Turn#cancelTask} does; absent is no error. No turn tells the actor.
@@ -412,7 +413,7 @@ public interface Partition {
    * @param limit how many at most, 1 to 1,000
    * @return the next timers. {@link Listing#isCut(List)} tells whether more follow
    */
-  Future<List<Timer>> timers(String after, int limit);
+  Future<List<Timer>> timers(@Nullable String after, int limit);
 
   /**
    * Returns {@link Turn#send(String, Payload) messages} that wait in the partition's outbox; linearizable. The queued
@@ -425,7 +426,7 @@ public interface Partition {
    * @param limit how many at most, 1 to 1,000
    * @return the next messages. {@link Listing#isCut(List)} tells whether more follow
    */
-  Future<List<OutboxMessage>> outbox(String after, int limit);
+  Future<List<OutboxMessage>> outbox(@Nullable String after, int limit);
 
   /**
    * Returns the refused messages that the partition keeps for an operator, by their numbers; linearizable. A body that

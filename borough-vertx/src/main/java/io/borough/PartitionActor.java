@@ -8,6 +8,8 @@ import io.borough.impl.service.ServiceCallContext;
 import io.borough.impl.spi.DecodedEntries;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An object that answers the requests of one partition, one after the other: the base class of stateful services.
@@ -45,7 +47,7 @@ public abstract class PartitionActor {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for another name or class
    * @throws IllegalStateException when the actor's activation has begun
    */
-  protected final <T> Value<T> declareValue(String name, Class<T> type, T initial) {
+  protected final <T extends @Nullable Object> Value<T> declareValue(String name, Class<@NonNull T> type, T initial) {
     return declareValue(ValueDeclaration.of(name, type, initial));
   }
 
@@ -58,7 +60,7 @@ public abstract class PartitionActor {
    * @param <T> the value's type
    * @return the value, for a final field
    */
-  protected final <T> Value<T> declareValue(String name, Codec<T> codec, T initial) {
+  protected final <T extends @Nullable Object> Value<T> declareValue(String name, Codec<@NonNull T> codec, T initial) {
     return declareValue(ValueDeclaration.of(name, codec, initial));
   }
 
@@ -69,7 +71,7 @@ public abstract class PartitionActor {
    * @param <T> the value's type
    * @return the value, for a final field
    */
-  protected final <T> Value<T> declareValue(ValueDeclaration<T> declaration) {
+  protected final <T extends @Nullable Object> Value<T> declareValue(ValueDeclaration<T> declaration) {
     return declarations().value(declaration);
   }
 
@@ -196,7 +198,7 @@ public abstract class PartitionActor {
    *     ACTIVATION_FAILED} for a second, and then another actor is made. A {@link HandlerException} is the answer to
    *     one request alone
    */
-  public Future<Void> activate(ReadTurn state) {
+  public Future<@Nullable Void> activate(ReadTurn state) {
     return Future.succeededFuture();
   }
 
@@ -220,7 +222,7 @@ public abstract class PartitionActor {
    *     without a body. Its streams flow when the turn has taken effect, and fail with {@code STREAM_RESET} when the
    *     actor is evicted
    */
-  public abstract Future<Payload> turn(Turn turn);
+  public abstract Future<@Nullable Payload> turn(Turn turn);
 
   /**
    * Answers a request that only reads: one with {@link io.borough.options.RequestOptions#setRead}.
@@ -239,7 +241,7 @@ public abstract class PartitionActor {
    * @return the reply, as {@link #turn} returns it, of any size that a payload may have. Unless it is overridden, this
    *     method answers with a {@link HandlerException} of the reason {@code UNSUPPORTED}
    */
-  public Future<Payload> read(ReadTurn read) {
+  public Future<@Nullable Payload> read(ReadTurn read) {
     return Future.failedFuture(new HandlerException(501, ErrorCode.UNSUPPORTED.name(),
         "the actor of partition " + read.partition() + " answers no reads: send the request without \"read\""));
   }
@@ -258,7 +260,7 @@ public abstract class PartitionActor {
    * @param timer the timer
    * @return completes when the turn has ended
    */
-  public Future<Void> timer(Turn turn, Timer timer) {
+  public Future<@Nullable Void> timer(Turn turn, Timer timer) {
     return Future.failedFuture(ErrorCode.NO_HANDLER.failure(getClass().getName() + " does not override timer()"));
   }
 
@@ -275,7 +277,7 @@ public abstract class PartitionActor {
    * @param letter the message and the refusal
    * @return completes when the turn has ended
    */
-  public Future<Void> undelivered(Turn turn, DeadLetter letter) {
+  public Future<@Nullable Void> undelivered(Turn turn, DeadLetter letter) {
     return leaveDeadLetter();
   }
 
@@ -295,7 +297,7 @@ public abstract class PartitionActor {
    * @param result how the task has ended
    * @return completes when the turn has ended
    */
-  public Future<Void> taskEnded(Turn turn, TaskResult result) {
+  public Future<@Nullable Void> taskEnded(Turn turn, TaskResult result) {
     return Future.failedFuture(ErrorCode.NO_HANDLER.failure(getClass().getName() + " does not override taskEnded()"));
   }
 

@@ -4,6 +4,7 @@ import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageProducer;
 import io.vertx.core.streams.WriteStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends bodies to one partition in order: see {@link Borough#sender}. Each body is a request, which is sent when the
@@ -15,7 +16,7 @@ import io.vertx.core.streams.WriteStream;
  *
  * @param <T> the bodies, of any type that an exposed address takes
  */
-public interface PartitionSender<T> extends MessageProducer<T>, WriteStream<T> {
+public interface PartitionSender<T extends @Nullable Object> extends MessageProducer<T>, WriteStream<T> {
   /**
    * Sets the headers of later writes, such as {@code action}. A send timeout other than Vert.x's default becomes the
    * deadline of each of them, from when it leaves the queue.
@@ -37,7 +38,7 @@ public interface PartitionSender<T> extends MessageProducer<T>, WriteStream<T> {
    * @return completes when the handler has replied, or the turn has taken effect. The reply is dropped
    */
   @Override
-  Future<Void> write(T body);
+  Future<@Nullable Void> write(T body);
 
   /**
    * Takes no more writes, as {@link #end()} does.
@@ -45,5 +46,5 @@ public interface PartitionSender<T> extends MessageProducer<T>, WriteStream<T> {
    * @return completes when all writes have taken effect, or fails as the first of them did
    */
   @Override
-  Future<Void> close();
+  Future<@Nullable Void> close();
 }

@@ -8,6 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a request and its reply carry: a body, headers and named streams.
@@ -35,7 +36,7 @@ public interface Payload {
    * @return a new payload without streams
    * @throws IllegalArgumentException when the body is of another type
    */
-  static Payload of(Object body) {
+  static Payload of(@Nullable Object body) {
     return new PayloadValue(body);
   }
 
@@ -47,7 +48,8 @@ public interface Payload {
    * @param streams by name; kept, not copied. They are paused until a handler is set
    * @return a payload
    */
-  static Payload received(Object body, MultiMap headers, Map<String, ? extends ReadStream<Buffer>> streams) {
+  static Payload received(@Nullable Object body, MultiMap headers,
+      Map<String, ? extends ReadStream<Buffer>> streams) {
     return new PayloadValue(body, headers, streams);
   }
 
@@ -60,7 +62,7 @@ public interface Payload {
    * @return the body, perhaps null
    * @throws ClassCastException at the caller's assignment when the body is of another type
    */
-  <T> T body();
+  <T> @Nullable T body();
 
   /**
    * Returns the body as an object of a class, such as a record. The body must be JSON, or such an object.
@@ -71,7 +73,7 @@ public interface Payload {
    * @throws IllegalArgumentException when the body is something else, or has a value that its field cannot hold
    * @throws IllegalStateException when jackson-databind is not on the class path
    */
-  default <T> T body(Class<T> type) {
+  default <T> @Nullable T body(Class<T> type) {
     return of(body()).body(type);
   }
 
@@ -117,7 +119,7 @@ public interface Payload {
    * @param name its name
    * @return the stream, or null when there is none of that name
    */
-  ReadStream<Buffer> stream(String name);
+  @Nullable ReadStream<Buffer> stream(String name);
 
   /**
    * Attaches a stream of objects, as {@link #stream(String, ReadStream)} attaches bytes. Each item travels as a line of
@@ -164,7 +166,7 @@ public interface Payload {
    *     is sent or replied with, and does not complete before that
    * @throws IllegalArgumentException when the payload has no stream of that name
    */
-  Future<Void> sent(String name);
+  Future<@Nullable Void> sent(String name);
 
   /**
    * Returns the names of the streams, in the order they were attached.

@@ -4,6 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.error.Failures;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The user or program on whose behalf a call is made. The gateway names the client that it has authenticated; an
@@ -102,7 +103,7 @@ public final class Principal {
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof Principal that && name.equals(that.name)
         && (claims.equals(that.claims) || claims().equals(that.claims()));
   }

@@ -2,6 +2,7 @@ package io.borough;
 
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message whose answer a turn {@link Turn#ask asks} for. Until the turn ends, it can be given two callbacks, by the
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
  *
  * @param <R> the result
  */
-public interface Question<R> {
+public interface Question<R extends @Nullable Object> {
   /**
    * Has the result, which may be null, call a method.
    *

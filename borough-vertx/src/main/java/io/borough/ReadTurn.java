@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition as a {@link PartitionActor} reads it: as it was at one moment, with all that was acknowledged before.
@@ -31,7 +32,7 @@ public interface ReadTurn extends Call {
   String partition();
 
   /** {@return what the caller sent; null in {@link PartitionActor#activate}} */
-  Payload payload();
+  @Nullable Payload payload();
 
   /**
    * Returns when the actor was called, by the time that the partition's timers run by: the median of its nodes' clocks.
@@ -57,7 +58,7 @@ public interface ReadTurn extends Call {
    * @param key at most {@code maxKeyBytes}
    * @return the value, with the turn's own writes; null when the key is absent
    */
-  Future<Buffer> get(Buffer key);
+  Future<@Nullable Buffer> get(Buffer key);
 
   /**
    * Reads many values. Fails with {@code BATCH_TOO_LARGE} when the stored ones are larger together than {@code
@@ -66,7 +67,7 @@ public interface ReadTurn extends Call {
    * @param keys any number of keys; a key may occur twice
    * @return as many values as keys, in their order, with the turn's own writes; null where a key is absent
    */
-  Future<List<Buffer>> getMany(List<Buffer> keys);
+  Future<List<@Nullable Buffer>> getMany(List<Buffer> keys);
 
   /**
    * Reads entries in the order of their keys.
@@ -158,7 +159,8 @@ public interface ReadTurn extends Call {
    * @param <R> the result
    * @return the result
    */
-  default <S, R> Future<R> call(Class<S> service, String otherPartition, RequestOptions options, Function<S, R> call) {
+  default <S, R extends @Nullable Object> Future<R> call(Class<S> service, String otherPartition,
+      RequestOptions options, Function<S, R> call) {
     return ResultCalls.call(this::request, service, otherPartition, options, call);
   }
 
@@ -172,7 +174,8 @@ public interface ReadTurn extends Call {
    * @param <S> the interface
    * @return completes when the method has taken effect
    */
-  default <S> Future<Void> run(Class<S> service, String otherPartition, RequestOptions options, Consumer<S> call) {
+  default <S> Future<@Nullable Void> run(Class<S> service, String otherPartition, RequestOptions options,
+      Consumer<S> call) {
     return ResultCalls.run(this::request, service, otherPartition, options, call);
   }
 

@@ -6,6 +6,7 @@ import io.vertx.core.Promise;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request for a partition, as its handler sees it on the node that leads the partition's shard.
@@ -48,7 +49,7 @@ public interface Request extends Call {
    *
    * @return null unless an exchange has sent the request
    */
-  default Exchange.Position exchange() {
+  default Exchange.@Nullable Position exchange() {
     return null;
   }
 
@@ -89,7 +90,7 @@ public interface Request extends Call {
    * @throws IllegalArgumentException when a class is {@code Buffer.class}, because a stream cuts and joins buffers
    * @throws IllegalStateException when the items are being read or answered already, or the handler has answered
    */
-  default <I, A> Future<Payload> answerBatches(Class<I> itemType, Class<A> answerType,
+  default <I, A> Future<@Nullable Payload> answerBatches(Class<I> itemType, Class<A> answerType,
       Function<List<I>, Future<List<A>>> function) {
     return ItemAnswers.inBatches(this, itemType, answerType, function);
   }
@@ -105,7 +106,8 @@ public interface Request extends Call {
    * @param <A> the answers
    * @return the reply, which the handler returns
    */
-  default <I, A> Future<Payload> answerEach(Class<I> itemType, Class<A> answerType, Function<I, Future<A>> function) {
+  default <I, A> Future<@Nullable Payload> answerEach(Class<I> itemType, Class<A> answerType,
+      Function<I, Future<A>> function) {
     return ItemAnswers.oneByOne(this, itemType, answerType, function);
   }
 
@@ -142,22 +144,22 @@ public interface Request extends Call {
   }
 
   @Override
-  default String id() {
+  default @Nullable String id() {
     return null;
   }
 
   @Override
-  default String caller() {
+  default @Nullable String caller() {
     return null;
   }
 
   @Override
-  default Instant deadline() {
+  default @Nullable Instant deadline() {
     return null;
   }
 
   @Override
-  default Future<Void> cancelled() {
+  default Future<@Nullable Void> cancelled() {
     return Promise.<Void>promise().future();
   }
 }

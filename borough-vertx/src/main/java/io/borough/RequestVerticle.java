@@ -6,6 +6,7 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A verticle that answers requests for partitions: the base class of an application's handlers.
@@ -89,7 +90,7 @@ public abstract class RequestVerticle extends VerticleBase {
    * @param request the payload, with the partition that it is for
    * @return the reply; a future of null is a reply without a body; a null future is {@code HANDLER_FAILED}
    */
-  protected abstract Future<Payload> handle(Request request);
+  protected abstract Future<@Nullable Payload> handle(Request request);
 
   /**
    * Answers a request; called by the node, on this verticle's context.
@@ -97,7 +98,7 @@ public abstract class RequestVerticle extends VerticleBase {
    * @param request what is asked
    * @return what {@link #handle(Request)} returned
    */
-  public final Future<Payload> answer(Request request) {
+  public final Future<@Nullable Payload> answer(Request request) {
     return handle(request);
   }
 }

@@ -4,6 +4,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Base64;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The range that a scan reads, its direction and its limit.
@@ -97,13 +98,13 @@ public final class ScanOptions {
    * @param range what to read; null means everything
    * @return this
    */
-  public ScanOptions setRange(KeyRange range) {
+  public ScanOptions setRange(@Nullable KeyRange range) {
     this.range = range == null ? KeyRange.all() : range;
     return this;
   }
 
   /** {@return the key after which the range begins; a key, or null when absent} */
-  public Buffer getGt() {
+  public @Nullable Buffer getGt() {
     return range.gt();
   }
 
@@ -113,13 +114,13 @@ public final class ScanOptions {
    * @param key the last key before the range, or null for no such bound
    * @return this
    */
-  public ScanOptions setGt(Buffer key) {
+  public ScanOptions setGt(@Nullable Buffer key) {
     range = range.gt(key);
     return this;
   }
 
   /** {@return the key at which the range begins; a key, or null when absent} */
-  public Buffer getGte() {
+  public @Nullable Buffer getGte() {
     return range.gte();
   }
 
@@ -129,13 +130,13 @@ public final class ScanOptions {
    * @param key the first key that may be in the range, or null for no such bound
    * @return this
    */
-  public ScanOptions setGte(Buffer key) {
+  public ScanOptions setGte(@Nullable Buffer key) {
     range = range.gte(key);
     return this;
   }
 
   /** {@return the key before which the range ends; a key, or null when absent} */
-  public Buffer getLt() {
+  public @Nullable Buffer getLt() {
     return range.lt();
   }
 
@@ -145,13 +146,13 @@ public final class ScanOptions {
    * @param key the first key after the range, or null for no such bound
    * @return this
    */
-  public ScanOptions setLt(Buffer key) {
+  public ScanOptions setLt(@Nullable Buffer key) {
     range = range.lt(key);
     return this;
   }
 
   /** {@return the key at which the range ends; a key, or null when absent} */
-  public Buffer getLte() {
+  public @Nullable Buffer getLte() {
     return range.lte();
   }
 
@@ -161,13 +162,13 @@ public final class ScanOptions {
    * @param key the last key that may be in the range, or null for no such bound
    * @return this
    */
-  public ScanOptions setLte(Buffer key) {
+  public ScanOptions setLte(@Nullable Buffer key) {
     range = range.lte(key);
     return this;
   }
 
   /** {@return the prefix that every key of the range has; a prefix, never empty, or null when there is none} */
-  public Buffer getPrefix() {
+  public @Nullable Buffer getPrefix() {
     return range.prefix();
   }
 
@@ -177,7 +178,7 @@ public final class ScanOptions {
    * @param prefix the first bytes; empty or null means no prefix
    * @return this
    */
-  public ScanOptions setPrefix(Buffer prefix) {
+  public ScanOptions setPrefix(@Nullable Buffer prefix) {
     range = range.withPrefix(prefix);
     return this;
   }

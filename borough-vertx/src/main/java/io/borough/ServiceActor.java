@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An actor whose requests are calls of an interface's methods: the base class of typed services.
@@ -168,7 +169,7 @@ public abstract class ServiceActor extends PartitionActor {
    * @param timer the timer; {@link #turn()} is its turn
    * @return completes when the turn has ended
    */
-  protected Future<Void> timer(Timer timer) {
+  protected Future<@Nullable Void> timer(Timer timer) {
     return Future.failedFuture(ErrorCode.NO_HANDLER.failure(getClass().getName() + " does not override timer()"));
   }
 
@@ -179,7 +180,7 @@ public abstract class ServiceActor extends PartitionActor {
    * @param letter the message and the refusal; {@link #turn()} is its turn
    * @return completes when the turn has ended
    */
-  protected Future<Void> undelivered(DeadLetter letter) {
+  protected Future<@Nullable Void> undelivered(DeadLetter letter) {
     return leaveDeadLetter();
   }
 
@@ -189,13 +190,13 @@ public abstract class ServiceActor extends PartitionActor {
    * @param result how the task has ended; {@link #turn()} is its turn
    * @return completes when the turn has ended
    */
-  protected Future<Void> taskEnded(TaskResult result) {
+  protected Future<@Nullable Void> taskEnded(TaskResult result) {
     return Future.failedFuture(ErrorCode.NO_HANDLER.failure(getClass().getName() + " does not override taskEnded()"));
   }
 
   /** Calls {@link #taskEnded(TaskResult)}. */
   @Override
-  public final Future<Void> taskEnded(Turn turn, TaskResult result) {
+  public final Future<@Nullable Void> taskEnded(Turn turn, TaskResult result) {
     return callWithin(turn, () -> taskEnded(result));
   }
 
@@ -220,20 +221,20 @@ public abstract class ServiceActor extends PartitionActor {
 
   /** Calls the method that the request names. */
   @Override
-  public final Future<Payload> turn(Turn turn) {
+  public final Future<@Nullable Payload> turn(Turn turn) {
     boolean stored = turn.sender() != null || turn.timer() != null || turn.taskResult() != null; // no header sets them
     return callWithin(turn, () -> ServiceInvoker.call(served(), this, turn.payload(), false, stored));
   }
 
   /** Calls {@link #undelivered(DeadLetter)}. */
   @Override
-  public final Future<Void> undelivered(Turn turn, DeadLetter letter) {
+  public final Future<@Nullable Void> undelivered(Turn turn, DeadLetter letter) {
     return callWithin(turn, () -> undelivered(letter));
   }
 
   /** Calls the method that the timer was set with, or else {@link #timer(Timer)}. */
   @Override
-  public final Future<Void> timer(Turn turn, Timer timer) {
+  public final Future<@Nullable Void> timer(Turn turn, Timer timer) {
     return callWithin(turn, () -> timer.payload().headers().contains(Timer.CALLS_METHOD)
         && !NamedTimers.isNamed(timer.payload())
         ? ServiceInvoker.call(served(), this, timer.payload(), false, true)
@@ -249,7 +250,7 @@ public abstract class ServiceActor extends PartitionActor {
 
   /** Calls the {@link Shared} method that the request names. */
   @Override
-  public final Future<Payload> read(ReadTurn read) {
+  public final Future<@Nullable Payload> read(ReadTurn read) {
     return callWithin(read, () -> ServiceInvoker.call(served(), this, read.payload(), true, false));
   }
 }

@@ -4,6 +4,7 @@ import io.borough.impl.recording.DescribedCall;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a call of a service's or task's method without making it, for libraries that store calls. Its request has
@@ -13,7 +14,7 @@ import java.util.function.Function;
  *
  * @param <R> the method's result
  */
-public final class ServiceCall<R> {
+public final class ServiceCall<R extends @Nullable Object> {
   private final DescribedCall<R> call;
 
   private ServiceCall(DescribedCall<R> call) {
@@ -30,7 +31,7 @@ public final class ServiceCall<R> {
    * @return the description
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the call breaks those rules
    */
-  public static <S, R> ServiceCall<R> of(Class<S> service, Function<S, Future<R>> call) {
+  public static <S, R extends @Nullable Object> ServiceCall<R> of(Class<S> service, Function<S, Future<R>> call) {
     return new ServiceCall<>(DescribedCall.of(service, call));
   }
 

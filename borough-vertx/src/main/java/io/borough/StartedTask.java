@@ -2,6 +2,7 @@ package io.borough;
 
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task that a turn is about to {@link Turn#callTask start}. Until the
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
  *
  * @param <R> the task's result
  */
-public interface StartedTask<R> {
+public interface StartedTask<R extends @Nullable Object> {
   /**
    * Has the result call a method, as in {@code Order::paid} or {@code (order, receipt) -> order.paid(receipt, seat)}.
    *

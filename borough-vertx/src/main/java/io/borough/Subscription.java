@@ -3,6 +3,7 @@ package io.borough;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The items of a stream that is asked for again whenever it breaks: each once, in their order, and none left out.
@@ -32,11 +33,11 @@ public interface Subscription<T> extends ReadStream<T>, ItemStream<T> {
    * Sets the handler of the failure after which the stream is not asked for again.
    */
   @Override
-  Subscription<T> exceptionHandler(Handler<Throwable> handler);
+  Subscription<T> exceptionHandler(@Nullable Handler<Throwable> handler);
 
   /** Sets the handler of the items. To remove that of a subscription that is not paused closes it, as a pipe does. */
   @Override
-  Subscription<T> handler(Handler<T> handler);
+  Subscription<T> handler(@Nullable Handler<T> handler);
 
   @Override
   Subscription<T> pause();
@@ -49,7 +50,7 @@ public interface Subscription<T> extends ReadStream<T>, ItemStream<T> {
 
   /** Sets the handler of the end: the stream has ended without a failure. */
   @Override
-  Subscription<T> endHandler(Handler<Void> handler);
+  Subscription<T> endHandler(@Nullable Handler<@Nullable Void> handler);
 
   /**
    * Ends the subscription, also while the stream is being asked for. One that has ended is closed already; closing it
@@ -58,5 +59,5 @@ public interface Subscription<T> extends ReadStream<T>, ItemStream<T> {
    * @return completes on the caller's context, when no handler will be called any more. Never fails
    */
   @Override
-  Future<Void> close();
+  Future<@Nullable Void> close();
 }

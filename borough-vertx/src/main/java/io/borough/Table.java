@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A durable, ordered map in an actor's partition: see {@link PartitionActor#declareTable(String, Class, Class)}.
@@ -44,7 +45,7 @@ public final class Table<K, V> extends TableRange<K, V> {
    * @param key not null
    * @return a new object, or null when the key is absent
    */
-  public Future<V> get(K key) {
+  public Future<@Nullable V> get(K key) {
     ReadTurn turn = declared.reading();
     List<Buffer> places = places(key, KeyPlaces::toRead);
     Buffer storedKey = places.getFirst();
@@ -88,7 +89,7 @@ public final class Table<K, V> extends TableRange<K, V> {
    * @param change gets the value, or null when the key is absent; returns the new value, which is not null
    * @return the new value
    */
-  public Future<V> update(K key, UnaryOperator<V> change) {
+  public Future<V> update(K key, UnaryOperator<@Nullable V> change) {
     Turn turn = declared.writing();
     List<Buffer> places = placesToPut(key, false);
     Buffer storedKey = places.getFirst();

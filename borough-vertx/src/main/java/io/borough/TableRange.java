@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a {@link Table} between two keys, in one direction; a table is the range of all its rows. Immutable: each
@@ -120,7 +121,7 @@ public sealed class TableRange<K, V> permits Table {
    * @param limit the most rows, 1 to {@value #MAX_PAGE_ROWS}
    * @return the page, which has fewer rows than the limit only when no more follow
    */
-  public Future<Page<K, V>> page(String cursor, int limit) {
+  public Future<Page<K, V>> page(@Nullable String cursor, int limit) {
     ReadTurn turn = declared.reading();
     if (limit < 1 || limit > MAX_PAGE_ROWS) {
       return invalidPage("a page has 1 to " + MAX_PAGE_ROWS + " rows, and not " + limit);

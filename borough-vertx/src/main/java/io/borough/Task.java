@@ -1,5 +1,7 @@
 package io.borough;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One attempt of a durable task, as its {@link Borough#task function} gets it. A turn has started the task by {@link
  * Turn#startTask}.
@@ -17,7 +19,7 @@ package io.borough;
  * @param principal that of the turn which has started the task, without claims; null when nobody is known
  */
 public record Task(String id, String partition, String key, String name, Payload payload, int attempt,
-    Principal principal) {
+    @Nullable Principal principal) {
   /**
    * Makes an attempt without a principal.
    *

@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.vertx.core.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The final failure of a task, as its {@link StartedTask#onFailure(Class, java.util.function.BiConsumer) callback} gets
@@ -15,4 +16,5 @@ import io.vertx.core.json.JsonObject;
  * @param body null for none
  * @param attempts the {@link Task#attempt} that has ended the task
  */
-public record TaskFailure(String id, int status, String reason, String message, JsonObject body, int attempts) {}
+public record TaskFailure(String id, int status, String reason, String message, @Nullable JsonObject body,
+    int attempts) {}

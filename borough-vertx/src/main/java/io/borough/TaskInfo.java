@@ -1,6 +1,7 @@
 package io.borough;
 
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A durable task as {@link Partition#tasks} lists it.
@@ -15,7 +16,7 @@ import java.time.Instant;
  * @param next since when, or from when on, the next attempt or turn is due
  */
 public record TaskInfo(String id, String key, String name, State state, Instant started, int failures,
-    String lastFailure, Instant next) {
+    @Nullable String lastFailure, Instant next) {
   /** What a task waits for. */
   public enum State {
     /** It waits for a free slot, or for the end of the pause after a failure. */

@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.error.HandlerException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a durable task has ended: with the result of its function, or with a final failure. It runs one turn of the
@@ -14,7 +15,8 @@ import io.borough.error.HandlerException;
  *     {@value #TOO_MANY_FAILURES} or {@value #UNUSABLE_RESULT}
  * @param attempts the {@link Task#attempt} that has ended the task
  */
-public record TaskResult(String id, String key, String name, Payload payload, HandlerException failure, int attempts) {
+public record TaskResult(String id, String key, String name, Payload payload, @Nullable HandlerException failure,
+    int attempts) {
   /** The reason when the last permitted attempt has failed. Any of the attempts may have had its effect outside. */
   public static final String TOO_MANY_FAILURES = "TOO_MANY_FAILURES";
   /** The reason when the function's result or refusal is too large, has streams, or cannot be encoded. */

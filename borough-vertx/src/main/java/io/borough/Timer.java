@@ -2,6 +2,7 @@ package io.borough;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A durable timer of a partition: when it is due, it runs a turn, as {@link PartitionActor#timer} says. Set by {@link
@@ -17,8 +18,8 @@ import java.time.Instant;
  * @param cron its times if it was set by {@link Turn#setCron}, else null. Null also in a list on a JVM that does not
  *     know the zone
  */
-public record Timer(String id, Instant due, Duration every, Payload payload, int failures, String lastFailure,
-    Instant next, Cron cron) {
+public record Timer(String id, Instant due, @Nullable Duration every, Payload payload, int failures,
+    @Nullable String lastFailure, Instant next, @Nullable Cron cron) {
   /** The failures in a row after which a timer counts as stuck. It is tried again all the same. */
   public static final int STUCK_FAILURES = 10;
 
@@ -36,8 +37,8 @@ public record Timer(String id, Instant due, Duration every, Payload payload, int
    * @param lastFailure the message of the last failure, or null
    * @param next when it runs next
    */
-  public Timer(String id, Instant due, Duration every, Payload payload, int failures, String lastFailure,
-      Instant next) {
+  public Timer(String id, Instant due, @Nullable Duration every, Payload payload, int failures,
+      @Nullable String lastFailure, Instant next) {
     this(id, due, every, payload, failures, lastFailure, next, null);
   }
 

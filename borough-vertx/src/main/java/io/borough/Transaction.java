@@ -4,6 +4,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes of one partition that take effect together, as {@link Partition#transact} says. Writes are kept in
@@ -20,7 +21,7 @@ public interface Transaction {
    * @param key at most {@code maxKeyBytes}
    * @return the value, with the transaction's own writes; null when the key is absent
    */
-  Future<Buffer> get(Buffer key);
+  Future<@Nullable Buffer> get(Buffer key);
 
   /**
    * Reads entries in the order of their keys.

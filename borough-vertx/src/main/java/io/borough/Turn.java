@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request to a {@link PartitionActor}, with the partition's state.
@@ -84,7 +85,7 @@ public interface Turn extends ReadTurn {
   }
 
   /** {@return the timer that runs this turn, whose payload is the turn's; null when a request does} */
-  Timer timer();
+  @Nullable Timer timer();
 
   /**
    * Sets a timer when the turn succeeds, in place of the partition's timer with the same id. When it is due, it runs a
@@ -96,7 +97,7 @@ public interface Turn extends ReadTurn {
    * @return this
    * @throws io.borough.error.RejectedException as {@link #put(Buffer, Buffer)} does, and {@code PAYLOAD_TOO_LARGE}
    */
-  Turn setTimer(String id, Instant due, Payload payload);
+  Turn setTimer(String id, Instant due, @Nullable Payload payload);
 
   /**
    * Sets a timer that runs once, a time after this turn; otherwise as {@link #setTimer(String, Instant, Payload)}.
@@ -106,7 +107,7 @@ public interface Turn extends ReadTurn {
    * @param payload for the timer's turn, or null
    * @return this
    */
-  Turn setTimer(String id, Duration delay, Payload payload);
+  Turn setTimer(String id, Duration delay, @Nullable Payload payload);
 
   /**
    * Sets a timer that runs again and again until it is cancelled; otherwise as
@@ -118,7 +119,7 @@ public interface Turn extends ReadTurn {
    * @param payload for the timer's turns, or null
    * @return this
    */
-  Turn setPeriodic(String id, Duration every, Payload payload);
+  Turn setPeriodic(String id, Duration every, @Nullable Payload payload);
 
   /**
    * Sets a timer that calls a method of this partition's own service, in place of {@link ServiceActor#timer(Timer)};
@@ -178,7 +179,7 @@ public interface Turn extends ReadTurn {
    * @param payload for the timer's turns, or null
    * @return this
    */
-  Turn setCron(String id, Cron cron, Payload payload);
+  Turn setCron(String id, Cron cron, @Nullable Payload payload);
 
   /**
    * Sets a timer {@link #setCron(String, Cron, Payload) by a schedule} that calls a method, as
@@ -282,7 +283,8 @@ public interface Turn extends ReadTurn {
    * @param <R> the result
    * @return the question, which can be told which methods its answer calls
    */
-  default <S, R> Question<R> ask(Class<S> service, String partition, Function<S, Future<R>> call) {
+  default <S, R extends @Nullable Object> Question<R> ask(Class<S> service, String partition,
+      Function<S, Future<R>> call) {
     return RecordedQuestion.ask(this, service, partition, call);
   }
 
@@ -296,7 +298,8 @@ public interface Turn extends ReadTurn {
    * @param <R> the result
    * @return the question
    */
-  default <S, R> Question<R> askPlain(Class<S> service, String partition, BlockingCall<S, R> call) {
+  default <S, R extends @Nullable Object> Question<R> askPlain(Class<S> service, String partition,
+      BlockingCall<S, R> call) {
     return ask(service, partition, DescribedCall.plain(call));
   }
 
@@ -309,7 +312,7 @@ public interface Turn extends ReadTurn {
    * @param <S> the interface
    * @return the question
    */
-  default <S> Question<Void> askVoid(Class<S> service, String partition, BlockingRun<S> call) {
+  default <S> Question<@Nullable Void> askVoid(Class<S> service, String partition, BlockingRun<S> call) {
     return ask(service, partition, DescribedCall.plainVoid(call));
   }
 
@@ -326,12 +329,12 @@ public interface Turn extends ReadTurn {
   Turn ask(String partition, Payload message, Payload onAnswer);
 
   /** {@return the answer to a {@link #ask question} of this partition that runs this turn; null in any other turn} */
-  default Answer answer() {
+  default @Nullable Answer answer() {
     return null;
   }
 
   /** {@return the message of this partition whose refusal runs this turn; null in any other turn} */
-  default DeadLetter undelivered() {
+  default @Nullable DeadLetter undelivered() {
     return null;
   }
 
@@ -363,7 +366,7 @@ public interface Turn extends ReadTurn {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} unless the text has 1 to 1,024 characters, or
    *     {@code TURN_OVER}. The turn then fails with that code
    */
-  Turn setCause(String cause);
+  Turn setCause(@Nullable String cause);
 
   /**
    * Has the id of the next task or message that this turn creates follow from a text alone, for a library that names
@@ -404,7 +407,7 @@ public interface Turn extends ReadTurn {
    *     BATCH_TOO_LARGE} beyond 1,024 tasks or {@code maxBatchBytes} in one turn, or {@code TURN_OVER}. The turn then
    *     fails with that code, even if the actor catches the exception
    */
-  Turn startTask(String key, String name, Payload input);
+  Turn startTask(String key, String name, @Nullable Payload input);
 
   /**
    * Starts a durable task that calls a method of an interface; otherwise as {@link #startTask(String, String,
@@ -426,7 +429,8 @@ public interface Turn extends ReadTurn {
    * @return the task, which can be told which methods to call at its end
    * @throws io.borough.error.RejectedException also {@code INVALID_ARGUMENT} when the call breaks these rules
    */
-  default <T, R> StartedTask<R> callTask(String key, Class<T> tasks, Function<T, Future<R>> call) {
+  default <T, R extends @Nullable Object> StartedTask<R> callTask(String key, Class<T> tasks,
+      Function<T, Future<R>> call) {
     return RecordedTask.start(this, key, tasks, call, false);
   }
 
@@ -446,7 +450,8 @@ public interface Turn extends ReadTurn {
    * @param <R> the task's result
    * @return the task, which can be told which methods to call at its end
    */
-  default <T, R> StartedTask<R> callBlockingTask(String key, Class<T> tasks, BlockingCall<T, R> call) {
+  default <T, R extends @Nullable Object> StartedTask<R> callBlockingTask(String key, Class<T> tasks,
+      BlockingCall<T, R> call) {
     return RecordedTask.start(this, key, tasks, DescribedCall.plain(call), true);
   }
 
@@ -459,7 +464,7 @@ public interface Turn extends ReadTurn {
    * @param <T> the interface
    * @return the task, which can be told which methods to call at its end
    */
-  default <T> StartedTask<Void> runBlockingTask(String key, Class<T> tasks, BlockingRun<T> call) {
+  default <T> StartedTask<@Nullable Void> runBlockingTask(String key, Class<T> tasks, BlockingRun<T> call) {
     return RecordedTask.start(this, key, tasks, DescribedCall.plainVoid(call), true);
   }
 
@@ -474,7 +479,7 @@ public interface Turn extends ReadTurn {
   Turn cancelTask(String key);
 
   /** {@return the end of the task that runs this turn, also that of a callback; null in any other turn} */
-  default TaskResult taskResult() {
+  default @Nullable TaskResult taskResult() {
     return null;
   }
 

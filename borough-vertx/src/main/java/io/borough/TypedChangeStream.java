@@ -3,6 +3,7 @@ package io.borough;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link ChangeStream} whose keys and values are decoded by codecs.
@@ -16,11 +17,11 @@ import io.vertx.core.streams.ReadStream;
  */
 public interface TypedChangeStream<K, V> extends ReadStream<TypedChange<K, V>>, ItemStream<TypedChange<K, V>> {
   @Override
-  TypedChangeStream<K, V> exceptionHandler(Handler<Throwable> handler);
+  TypedChangeStream<K, V> exceptionHandler(@Nullable Handler<Throwable> handler);
 
   /** Sets the handler of the changes. To remove that of a feed that is not paused closes the feed, as a pipe does. */
   @Override
-  TypedChangeStream<K, V> handler(Handler<TypedChange<K, V>> handler);
+  TypedChangeStream<K, V> handler(@Nullable Handler<TypedChange<K, V>> handler);
 
   @Override
   TypedChangeStream<K, V> pause();
@@ -33,13 +34,13 @@ public interface TypedChangeStream<K, V> extends ReadStream<TypedChange<K, V>>, 
 
   /** Sets a handler that is never called, because a feed has no end. */
   @Override
-  TypedChangeStream<K, V> endHandler(Handler<Void> endHandler);
+  TypedChangeStream<K, V> endHandler(@Nullable Handler<@Nullable Void> endHandler);
 
   /** {@return the position, as {@link ChangeStream#cursor()} does} */
-  ChangeCursor cursor();
+  @Nullable ChangeCursor cursor();
 
   /** {@return when the position is fixed, as {@link ChangeStream#started()} does} */
-  Future<Void> started();
+  Future<@Nullable Void> started();
 
   /**
    * Ends the feed, as {@link ChangeStream#close()} does.
@@ -47,5 +48,5 @@ public interface TypedChangeStream<K, V> extends ReadStream<TypedChange<K, V>>, 
    * @return completes on the caller's context; never fails
    */
   @Override
-  Future<Void> close();
+  Future<@Nullable Void> close();
 }

@@ -1,6 +1,7 @@
 package io.borough;
 
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link Entry} whose key and value have been decoded.
@@ -12,9 +13,9 @@ import java.time.Instant;
  * @param revision the number of the write that last changed the key, 1 or more
  * @param expiresAt as {@link Entry#expiresAt()}
  */
-public record TypedEntry<K, V>(K key, V value, long revision, Instant expiresAt) {
+public record TypedEntry<K, V>(@Nullable K key, @Nullable V value, long revision, @Nullable Instant expiresAt) {
   /** Makes an entry without a time to live. */
-  public TypedEntry(K key, V value, long revision) {
+  public TypedEntry(@Nullable K key, @Nullable V value, long revision) {
     this(key, value, revision, null);
   }
 }

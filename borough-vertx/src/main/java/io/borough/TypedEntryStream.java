@@ -3,6 +3,7 @@ package io.borough;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link EntryStream} whose keys and values are decoded by codecs.
@@ -16,10 +17,10 @@ import io.vertx.core.streams.ReadStream;
  */
 public interface TypedEntryStream<K, V> extends ReadStream<TypedEntry<K, V>>, ItemStream<TypedEntry<K, V>> {
   @Override
-  TypedEntryStream<K, V> exceptionHandler(Handler<Throwable> handler);
+  TypedEntryStream<K, V> exceptionHandler(@Nullable Handler<Throwable> handler);
 
   @Override
-  TypedEntryStream<K, V> handler(Handler<TypedEntry<K, V>> handler);
+  TypedEntryStream<K, V> handler(@Nullable Handler<TypedEntry<K, V>> handler);
 
   @Override
   TypedEntryStream<K, V> pause();
@@ -31,7 +32,7 @@ public interface TypedEntryStream<K, V> extends ReadStream<TypedEntry<K, V>>, It
   TypedEntryStream<K, V> fetch(long amount);
 
   @Override
-  TypedEntryStream<K, V> endHandler(Handler<Void> endHandler);
+  TypedEntryStream<K, V> endHandler(@Nullable Handler<@Nullable Void> endHandler);
 
   /**
    * Stops the scan and frees its snapshot, as {@link EntryStream#close()} does.
@@ -39,5 +40,5 @@ public interface TypedEntryStream<K, V> extends ReadStream<TypedEntry<K, V>>, It
    * @return completes on the caller's context; never fails
    */
   @Override
-  Future<Void> close();
+  Future<@Nullable Void> close();
 }

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Partition} whose keys and values are encoded and decoded by codecs.
@@ -52,7 +53,7 @@ public interface TypedPartition<K, V> {
    * @param key the key
    * @return the value; null when the key is absent
    */
-  Future<V> get(K key);
+  Future<@Nullable V> get(K key);
 
   /**
    * Reads a value with its revision, as {@link Partition#getEntry(io.vertx.core.buffer.Buffer)} does.
@@ -60,7 +61,7 @@ public interface TypedPartition<K, V> {
    * @param key the key
    * @return the entry; null when the key is absent
    */
-  Future<TypedEntry<K, V>> getEntry(K key);
+  Future<@Nullable TypedEntry<K, V>> getEntry(K key);
 
   /**
    * Reads many values as they were at one moment, as {@link Partition#getMany(List)} does.
@@ -68,7 +69,7 @@ public interface TypedPartition<K, V> {
    * @param keys any number
    * @return as many values as keys, in their order, null where a key is absent
    */
-  Future<List<V>> getMany(List<K> keys);
+  Future<List<@Nullable V>> getMany(List<K> keys);
 
   /**
    * Writes a value, as {@link Partition#put(io.vertx.core.buffer.Buffer, io.vertx.core.buffer.Buffer)} does.

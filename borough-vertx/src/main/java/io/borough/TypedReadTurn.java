@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.vertx.core.Future;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link ReadTurn} with keys and values of the application's types. Made by {@link ReadTurn#as}.
@@ -15,7 +16,7 @@ public interface TypedReadTurn<K, V> {
    * @param key not null
    * @return the value, or null when the key is absent
    */
-  Future<V> get(K key);
+  Future<@Nullable V> get(K key);
 
   /**
    * Reads entries in the order of their encoded keys, as {@link ReadTurn#list} does. Fails when a codec refuses an

@@ -3,6 +3,7 @@ package io.borough;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Turn} with keys and values of the application's types. Made by {@link Turn#as}.
@@ -37,7 +38,7 @@ public interface TypedTurn<K, V> extends TypedReadTurn<K, V> {
    * @param change gets the value, or null when the key is absent; returns the new value, which is not null
    * @return the new value
    */
-  default Future<V> update(K key, UnaryOperator<V> change) {
+  default Future<V> update(K key, UnaryOperator<@Nullable V> change) {
     return get(key).map(value -> {
       V next = change.apply(value);
       put(key, next);

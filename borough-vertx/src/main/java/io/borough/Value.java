@@ -3,6 +3,8 @@ package io.borough;
 import io.borough.codec.Codec;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One durable value of an actor's partition, declared by {@link PartitionActor#declareValue(String, Class, Object)}.
@@ -27,7 +29,7 @@ import java.util.function.UnaryOperator;
  *
  * @param <T> the value's type
  */
-public final class Value<T> {
+public final class Value<T extends @Nullable Object> {
   private final Declaration declared;
   private final Codec<T> codec;
   private final Buffer initial; // null for none
@@ -62,7 +64,7 @@ public final class Value<T> {
    * @param value not null; encoded at once
    * @throws io.borough.error.RejectedException as {@link Turn#put(Buffer, Buffer)} does
    */
-  public void set(T value) {
+  public void set(@NonNull T value) {
     declared.set(codec, value);
   }
 
@@ -72,7 +74,7 @@ public final class Value<T> {
    * @param change gets the result of {@link #get}, and returns the new value, which is not null
    * @return the new value
    */
-  public T update(UnaryOperator<T> change) {
+  public @NonNull T update(UnaryOperator<T> change) {
     T next = change.apply(get());
     set(next);
     return next;

@@ -2,6 +2,8 @@ package io.borough;
 
 import io.borough.codec.Codec;
 import io.vertx.core.buffer.Buffer;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Declares a {@link Value} once, for its actor, its views and its feeds.
@@ -17,7 +19,7 @@ import io.vertx.core.buffer.Buffer;
  *
  * @param <T> the value's type
  */
-public final class ValueDeclaration<T> extends StateDeclaration<Void, T> {
+public final class ValueDeclaration<T extends @Nullable Object> extends StateDeclaration<Void, @NonNull T> {
   final Buffer initial; // null for none; never changed
 
   private ValueDeclaration(String name, Codec<T> codec, T initial) {
@@ -34,7 +36,7 @@ public final class ValueDeclaration<T> extends StateDeclaration<Void, T> {
    * @param <T> the value's type
    * @return the declaration, for a constant
    */
-  public static <T> ValueDeclaration<T> of(String name, Class<T> type, T initial) {
+  public static <T extends @Nullable Object> ValueDeclaration<T> of(String name, Class<@NonNull T> type, T initial) {
     return of(name, Declarations.valuesOf(name, type), initial);
   }
 
@@ -47,7 +49,7 @@ public final class ValueDeclaration<T> extends StateDeclaration<Void, T> {
    * @param <T> the value's type
    * @return the declaration, for a constant
    */
-  public static <T> ValueDeclaration<T> of(String name, Codec<T> codec, T initial) {
+  public static <T extends @Nullable Object> ValueDeclaration<T> of(String name, Codec<@NonNull T> codec, T initial) {
     return new ValueDeclaration<>(name, codec, initial);
   }
 }

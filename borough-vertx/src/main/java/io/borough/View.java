@@ -6,6 +6,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rows that Borough derives from entries and keeps up to date, such as the orders by their status. {@link
@@ -55,7 +56,7 @@ public interface View {
    *     {@code INVALID_ARGUMENT}
    * @return the next rows: fewer than the limit when they have more than a megabyte together
    */
-  Future<ViewPage> list(ScanOptions options, String cursor);
+  Future<ViewPage> list(ScanOptions options, @Nullable String cursor);
 
   /**
    * Reads the count and the sums of the rows whose keys begin with some components. That takes one read, however many
@@ -88,7 +89,7 @@ public interface View {
    * @param cursor the {@link ViewGroups#cursor()} of the previous page; null or empty for the first page
    * @return the next groups
    */
-  Future<ViewGroups> groups(Buffer prefix, ScanOptions options, String cursor);
+  Future<ViewGroups> groups(Buffer prefix, ScanOptions options, @Nullable String cursor);
 
   /**
    * Reads groups as {@link #groups(Buffer, ScanOptions, String)} does, for a caller that has text.
@@ -98,7 +99,7 @@ public interface View {
    * @param cursor that of the previous page; null or empty for the first page
    * @return the next groups
    */
-  Future<ViewGroups> groups(List<String> parts, ScanOptions options, String cursor);
+  Future<ViewGroups> groups(List<String> parts, ScanOptions options, @Nullable String cursor);
 
   /**
    * Reads a total or a page, and tells whether it is old. It also reads a view that is stuck or that no node keeps,
@@ -116,7 +117,7 @@ public interface View {
    * @param <T> what it reads
    * @return that result, with the view's state and lag. Fails as the read does
    */
-  <T> Future<ViewReading<T>> dated(Function<View, Future<T>> read);
+  <T extends @Nullable Object> Future<ViewReading<T>> dated(Function<View, Future<T>> read);
 
   /**
    * Waits until the view has every write that was acknowledged before this call, also the writes of requests and turns.
@@ -129,7 +130,7 @@ public interface View {
    * @param timeout more than zero
    * @return completes when the view has the writes
    */
-  Future<Void> awaitCurrent(Duration timeout);
+  Future<@Nullable Void> awaitCurrent(Duration timeout);
 
   /**
    * Waits until the view has one write and all earlier writes of its partition; otherwise as {@link #awaitCurrent}.
@@ -141,7 +142,7 @@ public interface View {
    * @param timeout more than zero
    * @return completes when the view has the write
    */
-  Future<Void> awaitWrite(String partition, long revision, Duration timeout);
+  Future<@Nullable Void> awaitWrite(String partition, long revision, Duration timeout);
 
   /**
    * Returns the view's state, and measures its lag. Both are right also when no node keeps the view.
@@ -157,5 +158,5 @@ public interface View {
    *
    * @return completes when the rows are removed; fails as a write of a {@link Partition} does
    */
-  Future<Void> remove();
+  Future<@Nullable Void> remove();
 }

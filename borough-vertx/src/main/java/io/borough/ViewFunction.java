@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the rows of a {@link View} from one entry. The rows must depend on the arguments alone, because the function
@@ -119,7 +121,8 @@ public interface ViewFunction {
    * @param <T> the value's type
    * @return a function of that value alone
    */
-  static <T> ViewFunction ofValue(ValueDeclaration<T> value, BiFunction<String, T, List<ViewRow>> rows) {
+  static <T extends @Nullable Object> ViewFunction ofValue(ValueDeclaration<T> value,
+      BiFunction<String, @NonNull T, List<ViewRow>> rows) {
     return ofValue(value.name(), value.values, rows);
   }
 

@@ -1,6 +1,7 @@
 package io.borough;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A page of the groups below a prefix of a {@link View}, as they were at one moment.
@@ -10,7 +11,7 @@ import java.util.List;
  * @param more whether further groups followed when the page was read
  * @param cursor where the next page begins, as {@link ViewPage#cursor()} says
  */
-public record ViewGroups(List<String> partNames, List<ViewTotals> groups, boolean more, String cursor) {
+public record ViewGroups(List<String> partNames, List<ViewTotals> groups, boolean more, @Nullable String cursor) {
   /** Copies the lists. */
   public ViewGroups {
     partNames = List.copyOf(partNames);

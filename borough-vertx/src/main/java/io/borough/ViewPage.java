@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.codec.Codec;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rows of a {@link View}, as they were at one moment.
@@ -13,7 +14,7 @@ import java.util.List;
  *     null at the beginning. It is safe in a URL, shows the row's key, and stays valid when that row is removed or the
  *     view is built again
  */
-public record ViewPage(List<Row> rows, boolean more, String cursor) {
+public record ViewPage(List<Row> rows, boolean more, @Nullable String cursor) {
   /** Copies the list. */
   public ViewPage {
     rows = List.copyOf(rows);

@@ -83,4 +83,7 @@
  * completed, nor those of a stream before it has ended. Buffers that Borough returns may be shared: copy one before
  * changing it.
  */
+@NullMarked
 package io.borough;
+
+import org.jspecify.annotations.NullMarked;

@@ -6,4 +6,7 @@
  *
  * <p>Threads: everything here may be used on any thread at once. Start reading at {@link io.borough.codec.Codec}.
  */
+@NullMarked
 package io.borough.codec;
+
+import org.jspecify.annotations.NullMarked;

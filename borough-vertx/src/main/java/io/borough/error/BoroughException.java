@@ -6,6 +6,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A failure of Borough. Its class says what the caller may do next, its {@link #code()} says what happened, and its
@@ -76,7 +77,7 @@ public abstract sealed class BoroughException extends VertxException
    * @param failure may be null
    * @return the wrapped failure if it is of one of the two classes, and otherwise the argument
    */
-  public static Throwable unwrap(Throwable failure) {
+  public static @Nullable Throwable unwrap(@Nullable Throwable failure) {
     return FailureWrappers.unwrap(failure);
   }
 

@@ -3,6 +3,7 @@ package io.borough.error;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What went wrong. The hundreds digit is the family, which decides what the caller may do next.
@@ -316,7 +317,7 @@ public enum ErrorCode {
    * @param cause what {@link Throwable#getCause()} returns, for the log of the node where it happened; may be null
    * @return a new exception, which has a stack trace only for a mistake of the calling code
    */
-  public BoroughException failure(String message, Throwable cause) {
+  public BoroughException failure(String message, @Nullable Throwable cause) {
     Objects.requireNonNull(message, "message");
     return switch (number / 100) {
       case 1 -> new RejectedException(this, message, cause);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A failure that a request handler or an actor gives as its answer, and that its caller gets as it is.
@@ -56,7 +57,7 @@ public final class HandlerException extends BoroughException {
    * @param body what the caller's program needs to know, of at most 64 KiB as JSON text; null for nothing
    * @throws IllegalArgumentException when an argument is out of its range
    */
-  public HandlerException(int status, String reason, String message, JsonObject body) {
+  public HandlerException(int status, String reason, String message, @Nullable JsonObject body) {
     this(status, reason, message, body == null ? null : body.encode(), null, false);
   }
 
@@ -101,7 +102,7 @@ public final class HandlerException extends BoroughException {
    * @param body null for nothing
    * @return a failure that {@link #isReceived} tells from an answer
    */
-  public static HandlerException received(int status, String reason, String message, JsonObject body) {
+  public static HandlerException received(int status, String reason, String message, @Nullable JsonObject body) {
     return new HandlerException(status, reason, message, body == null ? null : body.encode(), null, true);
   }
 
@@ -133,7 +134,7 @@ public final class HandlerException extends BoroughException {
    *
    * @return a new object at each call; null when the handler gave none
    */
-  public JsonObject body() {
+  public @Nullable JsonObject body() {
     return body == null ? null : decode(body);
   }
 

@@ -8,6 +8,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Date;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A failure by which a task passes on that the service it calls wants to be left alone, as by {@code Retry-After}.
@@ -54,7 +55,7 @@ public final class RetryLater extends RuntimeException {
    * @param message what happened, which is listed as the task's last failure
    * @return the failure, for the task to throw
    */
-  public static RetryLater fromHeader(String retryAfter, String message) {
+  public static RetryLater fromHeader(@Nullable String retryAfter, String message) {
     if (retryAfter == null || retryAfter.isBlank()) {
       return new RetryLater(Duration.ZERO, message);
     }

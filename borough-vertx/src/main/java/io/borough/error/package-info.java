@@ -9,4 +9,7 @@
  *
  * <p>Threads: everything here may be used on any thread. Start reading at {@link io.borough.error.ErrorCode}.
  */
+@NullMarked
 package io.borough.error;
+
+import org.jspecify.annotations.NullMarked;

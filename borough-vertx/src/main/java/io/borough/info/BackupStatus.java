@@ -3,6 +3,7 @@ package io.borough.info;
 import io.borough.error.ErrorCode;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far a cluster's backups are.
@@ -18,7 +19,7 @@ import java.time.Instant;
  * @param log null when the log is not backed up
  */
 public record BackupStatus(long wanted, long running, long doneBytes, long totalBytes, long complete,
-    Instant completeTime, Failure failure, String cleanupFailure, Log log) {
+    @Nullable Instant completeTime, @Nullable Failure failure, @Nullable String cleanupFailure, @Nullable Log log) {
   /**
    * Makes a status whose cleanup has not failed, and whose log is not backed up.
    *
@@ -30,8 +31,8 @@ public record BackupStatus(long wanted, long running, long doneBytes, long total
    * @param completeTime see {@link #completeTime()}
    * @param failure see {@link #failure()}
    */
-  public BackupStatus(long wanted, long running, long doneBytes, long totalBytes, long complete, Instant completeTime,
-      Failure failure) {
+  public BackupStatus(long wanted, long running, long doneBytes, long totalBytes, long complete,
+      @Nullable Instant completeTime, @Nullable Failure failure) {
     this(wanted, running, doneBytes, totalBytes, complete, completeTime, failure, null, null);
   }
 
@@ -55,7 +56,7 @@ public record BackupStatus(long wanted, long running, long doneBytes, long total
    * @param time up to which the target has the log; null while the log waits for a full backup
    * @param failure of the last upload of the log; null when that one is complete
    */
-  public record Log(Instant time, Failure failure) {}
+  public record Log(@Nullable Instant time, @Nullable Failure failure) {}
 
   /**
    * Returns the JSON form that the gateway sends.

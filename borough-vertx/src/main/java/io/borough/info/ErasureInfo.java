@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a partition's erasure, from {@link io.borough.Admin#erase} or {@link io.borough.Admin#erasures}.
@@ -17,8 +18,8 @@ import java.util.List;
  * @param backups the ids of the backups that may hold erased bytes, themselves or in the log after them. Null when that
  *     is not known: until the erasure is complete, and while the target cannot be read
  */
-public record ErasureInfo(String partition, String nameHash, long revision, long timeMs, long completedMs,
-    List<String> remaining, List<String> backups) {
+public record ErasureInfo(@Nullable String partition, String nameHash, long revision, long timeMs, long completedMs,
+    List<String> remaining, @Nullable List<String> backups) {
   /**
    * Returns whether the erased data has left all replicas, stored replies, feeds and views.
    *

@@ -5,6 +5,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a node's health checks.
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
  * @param nodeId the node's id; null before its first start has read or created it
  * @param checks each check with its result
  */
-public record Health(String nodeId, List<Check> checks) {
+public record Health(@Nullable String nodeId, List<Check> checks) {
   /** The id of the check that a node runs and is UP in its ring. */
   public static final String JOINED = "joined";
 
@@ -22,7 +23,7 @@ public record Health(String nodeId, List<Check> checks) {
    * @param id what was checked, such as {@code joined} or {@code quorum}
    * @param cause why the check has failed; null when it has passed
    */
-  public record Check(String id, String cause) {
+  public record Check(String id, @Nullable String cause) {
     /** Checks that the id is not null. */
     public Check {
       Objects.requireNonNull(id, "id");

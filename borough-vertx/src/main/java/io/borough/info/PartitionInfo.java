@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which shard holds a partition, and how its replicas are.
@@ -14,7 +15,7 @@ import java.util.Objects;
  * @param term the Raft term of that leader; 0 when none is known
  * @param replicas the shard's replicas, preferred leader first
  */
-public record PartitionInfo(String name, int shard, String leader, long term, List<ReplicaInfo> replicas) {
+public record PartitionInfo(String name, int shard, @Nullable String leader, long term, List<ReplicaInfo> replicas) {
   /** Copies the replicas. */
   public PartitionInfo {
     Objects.requireNonNull(name, "name");

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A schedule of the cluster or of an actor, from {@link io.borough.Admin#schedules}.
@@ -18,8 +19,8 @@ import java.util.Objects;
  *     its latest attempt has failed. Null without a failure
  * @param runs null for the schedule of an actor
  */
-public record ScheduleInfo(String partition, String name, String expression, String zone, Instant next, String failure,
-    Runs runs) {
+public record ScheduleInfo(String partition, String name, String expression, String zone, Instant next,
+    @Nullable String failure, @Nullable Runs runs) {
 
   /**
    * What a schedule of the cluster has done.
@@ -28,7 +29,7 @@ public record ScheduleInfo(String partition, String name, String expression, Str
    * @param open whether that run has not ended
    * @param skipped how many times it has not run because the former run was open
    */
-  public record Runs(Instant last, boolean open, long skipped) {}
+  public record Runs(@Nullable Instant last, boolean open, long skipped) {}
 
   /** {@return the {@code after} with which a list continues behind this schedule} */
   public String cursor() {

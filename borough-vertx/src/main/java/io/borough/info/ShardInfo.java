@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A shard's row in the ring.
@@ -16,8 +17,8 @@ import java.util.List;
  * @param arc the hashes of its partitions; null for the system shard
  * @param splitting whether a {@linkplain io.borough.Admin#split split} of it has begun and is not decided yet
  */
-public record ShardInfo(int shard, long epoch, String leader, List<String> replicas, JsonObject move, Arc arc,
-    boolean splitting) {
+public record ShardInfo(int shard, long epoch, @Nullable String leader, List<String> replicas,
+    @Nullable JsonObject move, @Nullable Arc arc, boolean splitting) {
   /**
    * A range of the 64-bit hashes of partitions' names.
    *
@@ -43,7 +44,7 @@ public record ShardInfo(int shard, long epoch, String leader, List<String> repli
   }
 
   /** Creates a row without an arc. */
-  public ShardInfo(int shard, long epoch, String leader, List<String> replicas, JsonObject move) {
+  public ShardInfo(int shard, long epoch, @Nullable String leader, List<String> replicas, @Nullable JsonObject move) {
     this(shard, epoch, leader, replicas, move, null, false);
   }
 
@@ -52,7 +53,7 @@ public record ShardInfo(int shard, long epoch, String leader, List<String> repli
    *
    * @return a copy, or null when there is none
    */
-  public JsonObject move() {
+  public @Nullable JsonObject move() {
     return move == null ? null : move.copy();
   }
 

@@ -2,6 +2,7 @@ package io.borough.info;
 
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a view.
@@ -21,7 +22,7 @@ import java.time.Duration;
  *     is 0
  */
 public record ViewInfo(String name, int version, int servedVersion, String partitions, State state, Duration lag,
-    String node, Failure failure, long skipped, Failure lastSkipped) {
+    String node, @Nullable Failure failure, long skipped, @Nullable Failure lastSkipped) {
   /**
    * Creates the state of a view that skips no entry.
    *
@@ -35,7 +36,7 @@ public record ViewInfo(String name, int version, int servedVersion, String parti
    * @param failure why the view is stuck, or null
    */
   public ViewInfo(String name, int version, int servedVersion, String partitions, State state, Duration lag,
-      String node, Failure failure) {
+      String node, @Nullable Failure failure) {
     this(name, version, servedVersion, partitions, state, lag, node, failure, 0, null);
   }
 

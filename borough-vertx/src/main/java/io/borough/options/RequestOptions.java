@@ -4,6 +4,7 @@ import io.borough.Principal;
 import io.vertx.core.MultiMap;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The options of a request to a partition's handler. */
 public final class RequestOptions extends AbstractOptions<RequestOptions> {
@@ -151,12 +152,12 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
    *     to have the node choose one
    * @return this
    */
-  public RequestOptions setRequestId(String requestId) {
+  public RequestOptions setRequestId(@Nullable String requestId) {
     return set(REQUEST_ID, requestId == null ? DEFAULT_REQUEST_ID : requestId);
   }
 
   /** {@return on whose behalf the request is made; null by default} */
-  public Principal getPrincipal() {
+  public @Nullable Principal getPrincipal() {
     return principal;
   }
 
@@ -172,7 +173,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
    * @param principal null for nobody, also in a turn that has a principal
    * @return this
    */
-  public RequestOptions setPrincipal(Principal principal) {
+  public RequestOptions setPrincipal(@Nullable Principal principal) {
     this.principal = principal;
     principalSet = true;
     return this;

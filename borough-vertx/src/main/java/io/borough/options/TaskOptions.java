@@ -3,6 +3,7 @@ package io.borough.options;
 import io.borough.error.ErrorCode;
 import io.borough.impl.error.Failures;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of the durable tasks of one name, for {@link io.borough.Borough#task}.
@@ -170,7 +171,7 @@ public final class TaskOptions {
   }
 
   /** {@return the name under which the tasks are stored, or null when that is the name of their function} */
-  public String getStoredName() {
+  public @Nullable String getStoredName() {
     return storedName;
   }
 
@@ -182,7 +183,7 @@ public final class TaskOptions {
    * @param name 1 to 64 ASCII letters, digits, '_', '.' or '-'; null for the name of the function
    * @return this
    */
-  public TaskOptions setStoredName(String name) {
+  public TaskOptions setStoredName(@Nullable String name) {
     if (name != null && !name.matches("[A-Za-z0-9_.-]{1,64}")) {
       throw Failures.received(ErrorCode.INVALID_OPTION.failure(
           "storedName: \"" + name + "\" is not 1 to 64 ASCII letters, digits, '_', '.' or '-'"));

@@ -11,4 +11,7 @@
  *
  * <p>Threads: options are for one thread at a time. Whatever takes them keeps a copy.
  */
+@NullMarked
 package io.borough.options;
+
+import org.jspecify.annotations.NullMarked;

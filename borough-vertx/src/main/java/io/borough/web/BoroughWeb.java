@@ -51,6 +51,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Handlers for the router of an application. Needs vertx-web. */
 public final class BoroughWeb {
@@ -99,7 +100,7 @@ public final class BoroughWeb {
    * @param routing the request
    * @param user null for nobody
    */
-  public static void setUser(RoutingContext routing, Principal user) {
+  public static void setUser(RoutingContext routing, @Nullable Principal user) {
     routing.put(USER, Optional.ofNullable(user));
   }
 
@@ -109,7 +110,7 @@ public final class BoroughWeb {
    * @param routing the request
    * @param name as {@link Principal#of(String)} takes it; null for nobody
    */
-  public static void setUser(RoutingContext routing, String name) {
+  public static void setUser(RoutingContext routing, @Nullable String name) {
     setUser(routing, name == null ? null : Principal.of(name));
   }
 
@@ -571,7 +572,7 @@ public final class BoroughWeb {
    * @param body the bytes
    * @return completes when the stream is no longer read, so that a file can be closed; a failure needs no answer
    */
-  public static Future<Void> send(RoutingContext routing, ReadStream<Buffer> body) {
+  public static Future<@Nullable Void> send(RoutingContext routing, ReadStream<Buffer> body) {
     return exchangeOf(routing).send(Objects.requireNonNull(body, "body"));
   }
 
@@ -618,7 +619,8 @@ public final class BoroughWeb {
    * @param addresses exposed on the bridge's Vert.x; at least one
    * @return a handler for {@code SockJSHandler.bridge}, which completes each event
    */
-  public static Handler<BridgeEvent> bridgeHandler(BiPredicate<User, String> permitted, ExposedAddress... addresses) {
+  public static Handler<BridgeEvent> bridgeHandler(BiPredicate<@Nullable User, String> permitted,
+      ExposedAddress... addresses) {
     Objects.requireNonNull(permitted, "permitted");
     if (addresses.length == 0) {
       throw new IllegalArgumentException("addresses: there is none to guard");

@@ -20,6 +20,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a change feed as the response of an application's own HTTP server, in the format of the gateway. Needs
@@ -50,8 +51,8 @@ public final class FeedResponses {
    * @return completes on the caller's context when the feed is closed
    * @throws IllegalStateException when the response has begun, or the calling thread has no context
    */
-  public static Future<Void> pipe(HttpServerRequest request, Partition partition, StateDeclaration<?, ?> state,
-      ChangeOptions options) {
+  public static Future<@Nullable Void> pipe(HttpServerRequest request, Partition partition,
+      StateDeclaration<?, ?> state, ChangeOptions options) {
     return pipe(request, options, partition::changes, formatOf(state));
   }
 
@@ -67,7 +68,7 @@ public final class FeedResponses {
    * @return completes on the caller's context when the feed is closed
    * @throws IllegalStateException when the response has begun, or the calling thread has no context
    */
-  public static Future<Void> pipe(HttpServerRequest request, Borough borough, String prefix,
+  public static Future<@Nullable Void> pipe(HttpServerRequest request, Borough borough, String prefix,
       StateDeclaration<?, ?> state, ChangeOptions options) {
     Objects.requireNonNull(borough, "borough");
     return pipe(request, options, narrowed -> borough.changes(prefix, narrowed), formatOf(state));
@@ -103,7 +104,7 @@ public final class FeedResponses {
    *     further answer
    * @throws IllegalStateException when the response has begun, or the calling thread has no context
    */
-  public static Future<Void> pipe(HttpServerRequest request, ChangeOptions options,
+  public static Future<@Nullable Void> pipe(HttpServerRequest request, ChangeOptions options,
       Function<ChangeOptions, ChangeStream> feed) {
     return pipe(request, options, feed, ChangeFormat.stored(false, null));
   }
@@ -117,7 +118,7 @@ public final class FeedResponses {
    * @return completes as that of {@link #pipe(HttpServerRequest, ChangeOptions, Function)} does
    * @throws IllegalStateException when the response has begun, or the calling thread has no context
    */
-  public static Future<Void> pipeBase64(HttpServerRequest request, ChangeOptions options,
+  public static Future<@Nullable Void> pipeBase64(HttpServerRequest request, ChangeOptions options,
       Function<ChangeOptions, ChangeStream> feed) {
     return pipe(request, options, feed, ChangeFormat.stored(true, null));
   }

@@ -5,4 +5,7 @@
  * <p>The classes for the last two need their library on the class path. Borough does not bring these libraries, and no
  * other package needs them. Threads: any; the handlers never block.
  */
+@NullMarked
 package io.borough.web;
+
+import org.jspecify.annotations.NullMarked;

@@ -386,7 +386,7 @@ class ArchitectureTest {
         .and().resideOutsideOfPackages("io.borough.junit5", "io.borough.cluster..", "io.borough.workflows..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
             "io.borough.codec", "io.borough.info", "io.borough.web", "io.borough.impl..", "java..", "javax..",
-            "io.vertx..", "io.netty..", "com.fasterxml.jackson..")
+            "io.vertx..", "io.netty..", "com.fasterxml.jackson..", "org.jspecify..")
         .check(classes);
   }
 
@@ -446,7 +446,7 @@ class ArchitectureTest {
     classes().that().resideInAPackage("io.borough.cluster..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
             "io.borough.info", "io.borough.cluster..", "java..", "io.vertx..", "com.fasterxml.jackson..",
-            "io.borough.impl.error") // which names the call in a failure
+            "org.jspecify..", "io.borough.impl.error") // which names the call in a failure
         .check(classes);
     slices().matching("io.borough.cluster.impl.(**)").should().beFreeOfCycles().check(classes);
   }
@@ -455,7 +455,7 @@ class ArchitectureTest {
   void workflowsUseOnlyThePublicApi() {
     classes().that().resideInAPackage("io.borough.workflows..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
-            "io.borough.codec", "io.borough.info", "io.borough.workflows..", "java..", "io.vertx..",
+            "io.borough.codec", "io.borough.info", "io.borough.workflows..", "java..", "io.vertx..", "org.jspecify..",
             "com.fasterxml.jackson..", "io.borough.impl.recording", // which describes the calls that runs store
             "io.borough.impl.invariant") // only assertions call the last one
         .check(classes);

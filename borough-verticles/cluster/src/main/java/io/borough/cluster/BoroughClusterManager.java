@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the clustered event bus and the {@code sharedData()} of a Vert.x on Borough.
@@ -115,7 +116,7 @@ public final class BoroughClusterManager implements ClusterManager {
   }
 
   @Override
-  public void join(Completable<Void> promise) {
+  public void join(Completable<@Nullable Void> promise) {
     onContext(promise, () -> borough.ring().recover(this::explain).compose(this::findHost).compose(found -> {
       String partition = new PartitionNames(options.getNamespace()).of("members");
       member = new Member(context, borough.partition(partition), nodeId, options.getLease(),
@@ -125,7 +126,7 @@ public final class BoroughClusterManager implements ClusterManager {
   }
 
   @Override
-  public void leave(Completable<Void> promise) {
+  public void leave(Completable<@Nullable Void> promise) {
     Promise<Void> leaving = Promise.promise();
     if (left.compareAndSet(null, leaving.future())) {
       memberList.listener(null);
@@ -160,12 +161,12 @@ public final class BoroughClusterManager implements ClusterManager {
 
   /** {@return the host of the Borough node, or of a client's first node, if it is this machine; otherwise null} */
   @Override
-  public String clusterHost() {
+  public @Nullable String clusterHost() {
     return host;
   }
 
   @Override
-  public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
+  public void setNodeInfo(NodeInfo info, Completable<@Nullable Void> promise) {
     nodeInfo = info;
     asMember(promise, () -> member.describe(info));
   }
@@ -186,13 +187,13 @@ public final class BoroughClusterManager implements ClusterManager {
   }
 
   @Override
-  public void addRegistration(String address, RegistrationInfo registration, Completable<Void> promise) {
+  public void addRegistration(String address, RegistrationInfo registration, Completable<@Nullable Void> promise) {
     asMember(logging(promise, "The registration of a consumer of ", address),
         () -> member.register(address, registration));
   }
 
   @Override
-  public void removeRegistration(String address, RegistrationInfo registration, Completable<Void> promise) {
+  public void removeRegistration(String address, RegistrationInfo registration, Completable<@Nullable Void> promise) {
     onContext(promise, () -> active ? member.unregister(address, registration) : Future.succeededFuture());
   }
 

@@ -12,6 +12,7 @@ import io.vertx.core.shareddata.SharedData;
 import java.time.Duration;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Vert.x's {@link SharedData}, kept in partitions: its maps, counters and locks are durable and linearizable, and are
@@ -134,5 +135,5 @@ public interface BoroughSharedData extends SharedData {
    * @return completes when that is done; closing again is no error. Fails then with {@code TIMEOUT} if the {@linkplain
    *     SharedDataOptions#setStopTimeout stop timeout} has cut a singleton off
    */
-  Future<Void> close();
+  Future<@Nullable Void> close();
 }

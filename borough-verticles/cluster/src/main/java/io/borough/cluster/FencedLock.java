@@ -2,6 +2,7 @@ package io.borough.cluster;
 
 import io.vertx.core.Future;
 import io.vertx.core.shareddata.Lock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that its shared data renews until it is released, and that is freed a lease after its holder has fallen
@@ -23,14 +24,14 @@ public interface FencedLock extends Lock {
    *
    * @return never fails, and never completes if the lock is released first
    */
-  Future<Void> lost();
+  Future<@Nullable Void> lost();
 
   /**
    * Releases the lock. Releasing it again, or after it was lost, is no error and never frees another holder's lock.
    *
    * @return completes when others can take the lock. Fails as a write does; the lock is then freed when its lease ends
    */
-  Future<Void> unlock();
+  Future<@Nullable Void> unlock();
 
   /** Calls {@link #unlock()}, and does not wait for it. */
   @Override

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the previous holders of a {@link FencedLock} from writing to a partition.
@@ -44,7 +45,7 @@ public final class Fences {
    * @return fails with a {@link HandlerException} {@value #STALE_TOKEN}, which the turn's caller gets too
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for a malformed name or a token below 1
    */
-  public static Future<Void> check(Turn turn, String name, long token) {
+  public static Future<@Nullable Void> check(Turn turn, String name, long token) {
     return check(name, token, turn::get, turn::put, turn::abort);
   }
 
@@ -57,7 +58,7 @@ public final class Fences {
    * @return fails with a {@link HandlerException} {@value #STALE_TOKEN}; make it part of the transaction's future
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for a malformed name or a token below 1
    */
-  public static Future<Void> check(Transaction transaction, String name, long token) {
+  public static Future<@Nullable Void> check(Transaction transaction, String name, long token) {
     return check(name, token, transaction::get, transaction::put, refusal -> {});
   }
 

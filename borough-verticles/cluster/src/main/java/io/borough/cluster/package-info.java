@@ -4,4 +4,7 @@
  *
  * <p>Threads: any thread may call these types.
  */
+@NullMarked
 package io.borough.cluster;
+
+import org.jspecify.annotations.NullMarked;

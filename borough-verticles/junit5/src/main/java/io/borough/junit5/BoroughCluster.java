@@ -43,6 +43,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
 
 /**
@@ -220,7 +221,7 @@ public final class BoroughCluster {
    *
    * @return completes when the reply has been lost
    */
-  public Future<Void> loseNextReply() {
+  public Future<@Nullable Void> loseNextReply() {
     Promise<Void> lost = Promise.promise();
     repliesToLose.add(lost);
     return lost.future();

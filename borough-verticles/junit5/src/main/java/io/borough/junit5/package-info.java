@@ -4,4 +4,7 @@
  * <p>Thread: the test's. The methods that inject a fault or wait for the cluster block, so they must not be called on
  * an event loop.
  */
+@NullMarked
 package io.borough.junit5;
+
+import org.jspecify.annotations.NullMarked;

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Begins the steps of a run. The workflow's method is called from its beginning after each event, and a step that has
@@ -50,7 +51,7 @@ public sealed interface Flow permits ReplayFlow {
    * @param <R> the task's result
    * @return the step
    */
-  <S, R> UndoableStep<S, R> callTask(String name, Class<S> tasks, Function<S, Future<R>> call);
+  <S, R extends @Nullable Object> UndoableStep<S, R> callTask(String name, Class<S> tasks, Function<S, Future<R>> call);
 
   /**
    * Begins a task whose method has a plain result, and may block; otherwise as {@link #callTask}.
@@ -62,7 +63,8 @@ public sealed interface Flow permits ReplayFlow {
    * @param <R> the task's result
    * @return the step
    */
-  <S, R> UndoableStep<S, R> callBlockingTask(String name, Class<S> tasks, BlockingCall<S, R> call);
+  <S, R extends @Nullable Object> UndoableStep<S, R> callBlockingTask(String name, Class<S> tasks,
+      BlockingCall<S, R> call);
 
   /**
    * Begins a task whose method is {@code void}, and may block; otherwise as {@link #callTask}.
@@ -73,7 +75,7 @@ public sealed interface Flow permits ReplayFlow {
    * @param <S> the interface
    * @return the step
    */
-  <S> UndoableStep<S, Void> runBlockingTask(String name, Class<S> tasks, BlockingRun<S> call);
+  <S> UndoableStep<S, @Nullable Void> runBlockingTask(String name, Class<S> tasks, BlockingRun<S> call);
 
   /**
    * Begins a call of a service by a {@link io.borough.Turn#ask message}, which takes effect <b>exactly once</b>.
@@ -87,7 +89,8 @@ public sealed interface Flow permits ReplayFlow {
    * @param <R> the method's result
    * @return the step
    */
-  <S, R> UndoableStep<S, R> call(String name, Class<S> service, String partition, Function<S, Future<R>> call);
+  <S, R extends @Nullable Object> UndoableStep<S, R> call(String name, Class<S> service, String partition,
+      Function<S, Future<R>> call);
 
   /**
    * Begins a call of a method that returns a plain result; otherwise as {@link #call}.
@@ -100,7 +103,7 @@ public sealed interface Flow permits ReplayFlow {
    * @param <R> the method's result
    * @return the step
    */
-  default <S, R> UndoableStep<S, R> callPlain(String name, Class<S> service, String partition,
+  default <S, R extends @Nullable Object> UndoableStep<S, R> callPlain(String name, Class<S> service, String partition,
       BlockingCall<S, R> call) {
     return call(name, service, partition, DescribedCall.plain(call));
   }
@@ -115,7 +118,8 @@ public sealed interface Flow permits ReplayFlow {
    * @param <S> the interface
    * @return the step
    */
-  default <S> UndoableStep<S, Void> callVoid(String name, Class<S> service, String partition, BlockingRun<S> call) {
+  default <S> UndoableStep<S, @Nullable Void> callVoid(String name, Class<S> service, String partition,
+      BlockingRun<S> call) {
     return call(name, service, partition, DescribedCall.plainVoid(call));
   }
 
@@ -134,7 +138,8 @@ public sealed interface Flow permits ReplayFlow {
    * @param <W> its interface
    * @return the step
    */
-  <I, R, W extends Workflow<I, R>> UndoableStep<W, R> child(String name, Class<W> workflow, String partition, I input);
+  <I, R extends @Nullable Object, W extends Workflow<I, R>> UndoableStep<W, R> child(String name, Class<W> workflow,
+      String partition, I input);
 
   /**
    * Begins a sleep.
@@ -143,7 +148,7 @@ public sealed interface Flow permits ReplayFlow {
    * @param duration counts from {@link #now}; a negative one is taken as zero, and a longer one as a hundred years
    * @return the step
    */
-  Step<Void> sleep(String name, Duration duration);
+  Step<@Nullable Void> sleep(String name, Duration duration);
 
   /**
    * Begins a wait for a signal. When it is awaited or raced, it takes the oldest signal of its kind that no step has
@@ -218,7 +223,7 @@ public sealed interface Flow permits ReplayFlow {
    * @param <R> its result
    * @return never, since it leaves the method as an open step's await does. Write {@code return flow.continueWith(x)}
    */
-  <I, R> R continueWith(I input);
+  <I, R extends @Nullable Object> R continueWith(I input);
 
   /**
    * Makes all earlier steps final, so that they are never undone. From then on the run refuses a cancellation, and has

@@ -5,6 +5,7 @@ import io.borough.workflows.impl.Arguments;
 import io.borough.workflows.impl.engine.SettledOutcome;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The outcome that an operator gives a step by {@link Workflows#settle}. Immutable. */
 public final class Settlement {
@@ -22,7 +23,7 @@ public final class Settlement {
    * @return the settlement
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the result has no JSON form
    */
-  public static <T> Settlement succeeded(T result) {
+  public static <T> Settlement succeeded(@Nullable T result) {
     Buffer json = Arguments.callWith(result).arguments();
     return new Settlement(json.getByte(0) == '[' ? json.getBuffer(1, json.length() - 1) : json, null);
   }

@@ -1,11 +1,13 @@
 package io.borough.workflows;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A step that a {@link Flow} has begun.
  *
  * @param <R> its result
  */
-public sealed interface Step<R> permits UndoableStep, ReplayFlow.Wait {
+public sealed interface Step<R extends @Nullable Object> permits UndoableStep, ReplayFlow.Wait {
   /** The reason of the refusal, with the status 504, of a task that has {@link UndoableStep#giveUpAfter given up}. */
   String GAVE_UP = "GAVE_UP";
 

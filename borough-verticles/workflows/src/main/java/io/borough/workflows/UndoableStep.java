@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import io.borough.BlockingRun;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task, a call or a child, which may name what undoes it. After a failure, a cancellation or the deadline, each step
@@ -15,7 +16,7 @@ import java.time.Duration;
  * @param <S> the interface of the task or service
  * @param <R> the step's result
  */
-public sealed interface UndoableStep<S, R> extends Step<R> permits ReplayFlow.Call {
+public sealed interface UndoableStep<S, R extends @Nullable Object> extends Step<R> permits ReplayFlow.Call {
   /**
    * Lets a task give up, where it would otherwise be awaited without a limit or block its run. It gives up when the
    * time or its attempts are over, when its task is lost, and when the run fails, is cancelled or passes its deadline.
@@ -61,7 +62,7 @@ public sealed interface UndoableStep<S, R> extends Step<R> permits ReplayFlow.Ca
    * @param <R> the step's result
    */
   @FunctionalInterface
-  interface Undo<S, R> {
+  interface Undo<S, R extends @Nullable Object> {
     /**
      * Calls one method of the interface, or none if the result needs no undo.
      *

@@ -4,6 +4,7 @@ import io.borough.Internal;
 import io.borough.Shared;
 import io.vertx.core.Future;
 import io.vertx.core.streams.ReadStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The service of a partition that holds one <i>run</i> of a workflow. An application's interface extends it, and adds a
@@ -16,7 +17,7 @@ import io.vertx.core.streams.ReadStream;
  * @param <I> the input
  * @param <R> the result
  */
-public interface Workflow<I, R> {
+public interface Workflow<I, R extends @Nullable Object> {
   /**
    * Starts the run. A repetition with equal input does nothing.
    *
@@ -24,7 +25,7 @@ public interface Workflow<I, R> {
    * @return completes when the run is stored, and not when it ends. Refusals: 409 {@code OTHER_INPUT}, 400 {@code
    *     NO_INPUT} and 413 {@code INPUT_TOO_LARGE}
    */
-  Future<Void> start(I input);
+  Future<@Nullable Void> start(I input);
 
   /**
    * Cancels the run. No further step begins, sleeps and waits for signals end, and children are cancelled. Open tasks
@@ -34,7 +35,7 @@ public interface Workflow<I, R> {
    * @return completes when the cancellation is stored. Refusals: 409 {@code RUN_COMMITTED} after a {@link Flow#commit},
    *     and 409 {@code RUN_ENDED} when the run has succeeded or failed
    */
-  Future<Void> cancel();
+  Future<@Nullable Void> cancel();
 
   /** {@return the run's present status} */
   @Shared
@@ -58,5 +59,5 @@ public interface Workflow<I, R> {
    * @return completes when the outcome is stored
    */
   @Internal
-  Future<Void> stepEnded(int number, long revision);
+  Future<@Nullable Void> stepEnded(int number, long revision);
 }

@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The base class of a workflow's actor, which is deployed as any service is.
@@ -84,7 +85,7 @@ import java.util.function.Supplier;
  * @param <I> the input
  * @param <R> the result
  */
-public abstract class WorkflowActor<I, R> extends ServiceActor implements Workflow<I, R> {
+public abstract class WorkflowActor<I, R extends @Nullable Object> extends ServiceActor implements Workflow<I, R> {
   private static final ValueDeclaration<Buffer> RUN = ValueDeclaration.of(RunRow.VALUE, Codec.buffer(), null);
   private static final TableDeclaration<String, Buffer> STEPS =
       TableDeclaration.of(StepRow.TABLE, Codec.string(), Codec.buffer());
@@ -133,7 +134,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   /** Loads the steps and signals of a run that is open or may be restarted, so that its turns need no reads. */
   @Override
-  public final Future<Void> activate(ReadTurn state) {
+  public final Future<@Nullable Void> activate(ReadTurn state) {
     Buffer stored = runRow.get();
     if (stored == null) {
       weigh(state);
@@ -158,7 +159,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   }
 
   @Override
-  public Future<Void> start(I given) {
+  public Future<@Nullable Void> start(I given) {
     return refusing(() -> {
       Buffer json = encode(declaration.input.codec(), given);
       RunRow.Parent parent = ChildMessages.parentOf(turn());
@@ -295,7 +296,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
    *     and 413 {@code INPUT_TOO_LARGE}
    * @throws IllegalArgumentException when the signal is not declared
    */
-  protected final <T> Future<Void> deliver(Signal<T> signal, T value) {
+  protected final <T> Future<@Nullable Void> deliver(Signal<T> signal, T value) {
     Table<String, ?> table = signals.get(signal);
     if (table == null) {
       throw new IllegalArgumentException("the workflow's declaration lacks the signal " + signal.name());
@@ -337,7 +338,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   }
 
   @Override
-  public Future<Void> cancel() {
+  public Future<@Nullable Void> cancel() {
     return refusing(() -> {
       try {
         return cancelRun();
@@ -427,7 +428,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   }
 
   @Override
-  public final Future<Void> stepEnded(int number, long revision) {
+  public final Future<@Nullable Void> stepEnded(int number, long revision) {
     if (ChildMessages.isCancellation(turn())) {
       return Future.succeededFuture(cancelAsChildOf(new RunRow.Parent(turn().sender(), number, revision)));
     }
@@ -459,7 +460,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   /** Runs the timers of the version, the deadline, the clearing and settlements. */
   @Override
-  protected final Future<Void> timer(Timer timer) {
+  protected final Future<@Nullable Void> timer(Timer timer) {
     String id = timer.id();
     if (id.startsWith(VERSION_TIMERS)) {
       return run == null || run.row.state.hasEnded() ? Future.succeededFuture()
@@ -603,7 +604,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   protected void advanced(WorkflowStatus<R> status) {}
 
   /** {@return the run's input, or null without a run} */
-  protected final I input() {
+  protected final @Nullable I input() {
     return input.get();
   }
 

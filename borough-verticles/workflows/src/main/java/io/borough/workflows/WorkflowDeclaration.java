@@ -10,6 +10,8 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A workflow's method, types and settings, as a constant that its actor and its {@link Workflows checks} share. It is
@@ -18,7 +20,7 @@ import java.util.stream.IntStream;
  * @param <I> the input
  * @param <R> the result
  */
-public final class WorkflowDeclaration<I, R> {
+public final class WorkflowDeclaration<I, R extends @Nullable Object> {
   /** A week: long enough for a caller to read the result, and for a repeated start to be recognized. */
   private static final Duration DEFAULT_KEEP_FOR = Duration.ofDays(7);
 
@@ -61,7 +63,8 @@ public final class WorkflowDeclaration<I, R> {
    * @return the declaration
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for another class
    */
-  public static <I, R> WorkflowDeclaration<I, R> named(Class<I> input, Class<R> result, BiFunction<Flow, I, R> method) {
+  public static <I, R extends @Nullable Object> WorkflowDeclaration<I, R> named(Class<I> input,
+      Class<@NonNull R> result, BiFunction<Flow, I, R> method) {
     return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method);
   }
 
@@ -77,8 +80,8 @@ public final class WorkflowDeclaration<I, R> {
    * @return the declaration
    * @throws IllegalArgumentException when Jackson cannot read a type
    */
-  public static <I, R> WorkflowDeclaration<I, R> named(TypeReference<I> input, TypeReference<R> result,
-      BiFunction<Flow, I, R> method) {
+  public static <I, R extends @Nullable Object> WorkflowDeclaration<I, R> named(TypeReference<I> input,
+      TypeReference<R> result, BiFunction<Flow, I, R> method) {
     return declare(Stored.of(Run.INPUT, input), Stored.ofResult(result), method);
   }
 

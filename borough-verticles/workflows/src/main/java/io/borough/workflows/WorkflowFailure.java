@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import io.borough.error.HandlerException;
 import io.vertx.core.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Why a run has failed or is blocked: the fields of a {@link HandlerException}, with the step that they concern.
@@ -12,4 +13,5 @@ import io.vertx.core.json.JsonObject;
  * @param message what has happened, for people
  * @param body null for none
  */
-public record WorkflowFailure(String step, int status, String reason, String message, JsonObject body) {}
+public record WorkflowFailure(@Nullable String step, int status, String reason, String message,
+    @Nullable JsonObject body) {}

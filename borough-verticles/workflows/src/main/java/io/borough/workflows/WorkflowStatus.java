@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A run at one moment. {@link Workflows#unreadSignals} has the signals that it has ended without reading.
@@ -19,8 +20,9 @@ import java.util.List;
  * @param open the steps that need an outcome, in the order of their beginning
  * @param <R> the result
  */
-public record WorkflowStatus<R>(long number, String id, int version, WorkflowState state, R result,
-    WorkflowFailure failure, WorkflowFailure blockedBy, WorkflowFailure refusedSettlement, List<OpenStep> open) {
+public record WorkflowStatus<R extends @Nullable Object>(long number, String id, int version, WorkflowState state,
+    @Nullable R result, @Nullable WorkflowFailure failure, @Nullable WorkflowFailure blockedBy,
+    @Nullable WorkflowFailure refusedSettlement, List<OpenStep> open) {
   /**
    * A step that is under way or uncertain, or an undo that has not succeeded.
    *
@@ -28,5 +30,5 @@ public record WorkflowStatus<R>(long number, String id, int version, WorkflowSta
    * @param began when the step began
    * @param until when a sleep or a wait for a signal ends at the latest, or a task gives up; otherwise null
    */
-  public record OpenStep(String name, Instant began, Instant until) {}
+  public record OpenStep(String name, Instant began, @Nullable Instant until) {}
 }

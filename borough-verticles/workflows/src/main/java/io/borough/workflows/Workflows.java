@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Awaits runs, checks changed code against them, repairs them, and finds them by their state. Thread: any. */
 public final class Workflows {
@@ -55,7 +56,8 @@ public final class Workflows {
    *     io.borough.Subscription} does
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the interface cannot be a service
    */
-  public static <R> Future<R> result(Borough borough, Class<? extends Workflow<?, R>> workflow, String partition) {
+  public static <R extends @Nullable Object> Future<R> result(Borough borough, Class<? extends Workflow<?, R>> workflow,
+      String partition) {
     return result(borough,
         borough.service(workflow, partition, new RequestOptions().addHeader(AwaitedResult.HEADER, "true")));
   }
@@ -69,7 +71,7 @@ public final class Workflows {
    * @param <R> the result
    * @return the result
    */
-  public static <R> Future<R> result(Borough borough, Workflow<?, R> run) {
+  public static <R extends @Nullable Object> Future<R> result(Borough borough, Workflow<?, R> run) {
     return AwaitedResult.of(Objects.requireNonNull(borough, "borough"), Objects.requireNonNull(run, "run"));
   }
 
@@ -197,7 +199,7 @@ public final class Workflows {
    * @return completes when that timer is stored. Refusals: 404 {@code NO_RUN}, and 409 {@code INVALID_SETTLEMENT} when
    *     the step is not open, or its kind cannot have this outcome
    */
-  public static Future<Void> settle(Borough borough, String partition, String step, Settlement outcome) {
+  public static Future<@Nullable Void> settle(Borough borough, String partition, String step, Settlement outcome) {
     SettledOutcome given = Objects.requireNonNull(outcome, "outcome").outcome;
     Partition run = borough.partition(partition);
     return SavedRuns.read(run).compose(entries -> {
@@ -223,7 +225,7 @@ public final class Workflows {
    *     {@code RUN_ENDED}; 409 {@code NOT_RETRYABLE} for a lost call, which must be {@link #settle settled}, or a step
    *     that the code has changed; 409 {@code OTHER_RUN} when another run has begun meanwhile
    */
-  public static Future<Void> retry(Borough borough, String partition) {
+  public static Future<@Nullable Void> retry(Borough borough, String partition) {
     return RunOrders.give(borough.partition(partition), RunAction.RETRY);
   }
 
@@ -237,7 +239,7 @@ public final class Workflows {
    *     {@code NOT_RESTARTABLE} when the run has not failed, has committed, was terminated, or is a child, or when it
    *     has a terminated child or a step that has given up and could not be undone
    */
-  public static Future<Void> restart(Borough borough, String partition) {
+  public static Future<@Nullable Void> restart(Borough borough, String partition) {
     return RunOrders.give(borough.partition(partition), RunAction.RESTART);
   }
 
@@ -251,7 +253,7 @@ public final class Workflows {
    *     {@code RUN_ENDED}; 409 {@code INVALID_SETTLEMENT} when the run has failed by itself and has been restarted
    *     during the call, and so is open again
    */
-  public static Future<Void> terminate(Borough borough, String partition) {
+  public static Future<@Nullable Void> terminate(Borough borough, String partition) {
     return RunOrders.give(borough.partition(partition), RunAction.TERMINATE);
   }
 

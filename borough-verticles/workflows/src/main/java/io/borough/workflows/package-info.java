@@ -11,4 +11,7 @@
  *
  * <p>Thread: the actor's context, so the method must not block.
  */
+@NullMarked
 package io.borough.workflows;
+
+import org.jspecify.annotations.NullMarked;
