@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -208,7 +209,9 @@ final class ValueComparison {
 
   /** Compares what a map or a collection has besides its content. */
   private void compareContainers(Object written, Object read) {
-    expect(comparatorOf(written) == null || comparatorOf(read) != null,
+    boolean keepsOrder = Comparator.reverseOrder().equals(comparatorOf(written)) // which tells no other keys apart
+        && (read instanceof LinkedHashSet<?> || read instanceof LinkedHashMap<?, ?> || read instanceof List<?>);
+    expect(comparatorOf(written) == null || comparatorOf(read) != null || keepsOrder,
         "is read without its comparator: copy it into a list, a LinkedHashSet or a LinkedHashMap");
     if (written.getClass() == read.getClass()) {
       compareFields(written, read);
