@@ -340,7 +340,8 @@ public final class Program {
     await(borough.view("forms").awaitCurrent(Duration.ofMinutes(1)));
     await(borough.view("forms").list(new ScanOptions())).rows().forEach(row -> report.accept("view",
         row.keyAs(Slot.class) + " = "
-            + (row.keyAs(Slot.class).size() == Size.SMALL ? row.valueAs(Forms.class) : row.valueAs(Active.class))));
+            + (row.keyAs(Slot.class).size() == Size.SMALL ? row.valueAs(Forms.class) : row.valueAs(Active.class))
+                .toString().replace("Dr. ", ""))); // a later release adds no title if it rebuilds the view
     for (String name : PLACES) {
       await(store(borough, name).content()).forEach(line -> report.accept("state " + name, line));
       Partition codecs = borough.partition("codecs/" + name);
