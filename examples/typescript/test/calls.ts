@@ -25,6 +25,7 @@ test('a list, a record, a map and a scalar are told apart in both directions', a
   }
   const tree = { label: 'root', children: [{ label: 'leaf', children: [] }] };
   assert.deepEqual(await echo.tree(tree), tree);
+  assert.deepEqual(await echo.standing({ cents: 5, type: 'Active' }), { type: 'Active', cents: 5 });
 });
 
 test('a name arrives as it is', async () => {

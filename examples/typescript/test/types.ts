@@ -42,6 +42,14 @@ await counter.add(null);
 await counter.list('a', 'b');
 // @ts-expect-error a wrong field deep in a recursive record
 await counter.tree({ label: 'a', children: [{ label: 'b', children: [{ label: 3 }] }] });
+// @ts-expect-error no such variant
+await counter.standing({ type: 'Gone' });
+// @ts-expect-error a variant without its name
+await counter.standing({ cents: 5 });
+const standing = await counter.standing({ type: 'Active', cents: 5 });
+if (standing?.type === 'Active') true satisfies Same<typeof standing.cents, number>;
+// @ts-expect-error a field of another variant
+if (standing?.type === 'Trial') standing.cents;
 
 /** Holds only for the very type, so not for `any`. */
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;

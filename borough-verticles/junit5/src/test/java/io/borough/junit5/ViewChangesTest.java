@@ -14,6 +14,7 @@ import io.borough.ViewPage;
 import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.codec.ValueWarnings;
 import io.borough.junit5.Orders.Code;
 import io.borough.junit5.Orders.Price;
@@ -104,6 +105,26 @@ class ViewChangesTest {
     cluster.roll(withView(FIRST, 2, price -> ViewRow.of("all", new Renamed(price.cents(), null))));
     cluster.awaitDrained(PATIENCE);
     assertThat(row(borough).valueAs(Renamed.class).priceCents()).isEqualTo(500);
+  }
+
+  sealed interface Charge {}
+
+  record Paid(long cents) implements Charge {}
+
+  @Test
+  void rowsWithoutTheNamesOfTheirVariantsNeedNoVersion(Borough borough, BoroughCluster cluster) {
+    build(cluster, price -> JsonMappers.asRelease14(() -> ViewRow.of("all", new Paid(price.cents()))));
+    assertThat(row(borough).value()).hasToString("{\"cents\":500}");
+
+    cluster.node(0).restart(withView(FIRST, 1, price -> ViewRow.of("all", new Paid(price.cents()))));
+
+    Borough node = cluster.node(0).borough();
+    node.view("prices").awaitCurrent(PATIENCE).await();
+    assertThat(warningsOf(() -> assertThat(row(node).valueAs(Paid.class)).isEqualTo(new Paid(500)))).isEmpty();
+    store(node, "order/1", "{\"cents\":600}");
+    node.view("prices").awaitCurrent(PATIENCE).await();
+    assertThat(row(node).valueAs(Charge.class)).isEqualTo(new Paid(600));
+    assertThat(node.view("prices").info().await().failure()).isNull();
   }
 
   /** The new class also has a field that its function leaves at 0. */

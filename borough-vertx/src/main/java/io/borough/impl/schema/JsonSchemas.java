@@ -23,6 +23,7 @@ import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.RawSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.borough.impl.codec.sealed.SealedTypes;
 import io.borough.impl.schema.JsonShapes.Source;
 import io.borough.impl.schema.SchemaComponents.Direction;
 import io.borough.impl.schema.Shape.Cases;
@@ -174,7 +175,7 @@ final class JsonSchemas {
     JavaType type = source.type().isTypeOrSubTypeOf(declared.getRawClass()) ? source.type() : declared;
     JsonSerializer<?> writer = writers.of(type, field);
     if (source.typeIds() != null) {
-      return cases(source, (Cases) shape, field, direction);
+      return cases(ref, source, (Cases) shape, field, direction);
     } else if (direction == Direction.RESULT) {
       AnnotatedMember only = mapper.getSerializationConfig().introspect(type).findJsonValueAccessor();
       if (isCustom(writer)) {
@@ -287,7 +288,7 @@ final class JsonSchemas {
     return required.isEmpty() ? schema : schema.put("required", new JsonArray(new ArrayList<>(required)));
   }
 
-  private JsonObject cases(Source source, Cases cases, BeanProperty field, Direction direction) {
+  private JsonObject cases(Ref ref, Source source, Cases cases, BeanProperty field, Direction direction) {
     TypeDeserializer typeIds = source.typeIds();
     JsonTypeInfo.Id kind = typeIds.getTypeIdResolver().getMechanism();
     boolean listed = kind == JsonTypeInfo.Id.NAME || kind == JsonTypeInfo.Id.SIMPLE_NAME
@@ -295,6 +296,13 @@ final class JsonSchemas {
     if (!listed || typeIds.getTypeInclusion() == JsonTypeInfo.As.EXTERNAL_PROPERTY || cases.cases().isEmpty()
         || !cases.cases().values().stream().allMatch(Ref.class::isInstance)) {
       return open(source.type(), field);
+    }
+    if (SealedTypes.variantsOf(typeIds) != null && cases.cases().values().stream()
+        .allMatch(each -> types.get(((Ref) each).name()) instanceof Fields)) {
+      Map<String, JsonObject> references = new TreeMap<>();
+      cases.cases().forEach((id, variant) -> references.put(id, components.referToVariant(ref, source.type(), id,
+          direction, () -> subtype(id, (Ref) variant, typeIds, direction))));
+      return components.oneOf(typeIds.getPropertyName(), references);
     }
     return anyOf(cases.cases().entrySet().stream()
         .map(each -> subtype(each.getKey(), (Ref) each.getValue(), typeIds, direction)).toList());

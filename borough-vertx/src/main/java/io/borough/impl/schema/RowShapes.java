@@ -1,6 +1,10 @@
 package io.borough.impl.schema;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.borough.codec.Codec;
+import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.sealed.SealedTypes;
+import io.borough.impl.codec.sealed.Unions;
 import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.schema.Shape.Simple;
 import io.borough.impl.spi.RowTypes;
@@ -41,6 +45,9 @@ public final class RowShapes {
   private static Loss lossOf(ActorSchema reader, Codec<?> codec, Buffer value, Predicate<Shape> required) {
     Shape shape = reader.values().get(ActorSchemas.ONLY_VALUE);
     for (Loss loss : new StoredJson(reader, shape, value).losses(required)) {
+      if (loss.name().equals(SealedTypes.NAME_FIELD) && isVariant(StateCodecs.typeOf(codec))) {
+        continue;
+      }
       Buffer own = OldForms.rewritten(codec, value); // has the computed properties
       if (own == null || !new StoredJson(reader, shape, own).hasUnknown(loss.name())
           && !OldForms.readsItself(codec, value, new StoredJson(reader, shape, value), loss)) {
@@ -48,6 +55,11 @@ public final class RowShapes {
       }
     }
     return null;
+  }
+
+  private static boolean isVariant(Type type) {
+    ObjectMapper mapper = JsonMappers.current();
+    return new Unions(mapper).isVariant(mapper.constructType(type).getRawClass());
   }
 
   /** Returns a schema whose only value has a codec's type. It has no types unless the codec reads objects of JSON. */

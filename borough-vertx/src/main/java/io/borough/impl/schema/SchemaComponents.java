@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import io.borough.impl.schema.Shape.Ref;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -23,24 +24,45 @@ import java.util.stream.Stream;
 final class SchemaComponents {
   static final String PATH = "#/components/schemas/";
 
+  private static final String NO_NAME = "[^A-Za-z0-9._]";
+
   private final Map<Ref, Component> components = new LinkedHashMap<>();
   private final Map<JsonObject, JsonObject> targets = new IdentityHashMap<>(); // by their references
+  private final List<Runnable> mappings = new ArrayList<>(); // each fills a discriminator, once the names are final
 
   /** The way in which a value travels. */
   enum Direction { ARGUMENT, RESULT }
 
-  private record Component(JavaType type, Map<Direction, JsonObject> references) {}
+  /** A schema of a type, or of its variant if that name is not empty. */
+  private record Component(JavaType type, String variant, Map<Direction, JsonObject> references) {}
 
   /** Returns the reference to a type's schema, which is made at its first use. */
   JsonObject refer(Ref shape, JavaType type, Direction direction, Supplier<JsonObject> schema) {
-    Map<Direction, JsonObject> references =
-        components.computeIfAbsent(shape, absent -> new Component(type, new EnumMap<>(Direction.class))).references();
+    return refer(shape, type, "", direction, schema);
+  }
+
+  private JsonObject refer(Ref shape, JavaType type, String variant, Direction direction, Supplier<JsonObject> schema) {
+    Map<Direction, JsonObject> references = components
+        .computeIfAbsent(shape, absent -> new Component(type, variant, new EnumMap<>(Direction.class))).references();
     if (!references.containsKey(direction)) {
       JsonObject reference = JsonObject.of("$ref", shape.name());
       references.put(direction, reference); // first, because the type may contain itself
       targets.put(reference, schema.get());
     }
     return references.get(direction);
+  }
+
+  /** Returns the reference to a variant with its name. The variant's class has no name where it is declared itself. */
+  JsonObject referToVariant(Ref union, JavaType type, String name, Direction direction, Supplier<JsonObject> schema) {
+    return refer(new Ref(union.name() + " as " + name), type, name.replaceAll(NO_NAME, "_"), direction, schema);
+  }
+
+  /** Returns the schema of a union, whose field names one of these references. */
+  JsonObject oneOf(String field, Map<String, JsonObject> variants) {
+    JsonObject mapping = new JsonObject();
+    mappings.add(() -> variants.forEach((name, reference) -> mapping.put(name, reference.getString("$ref"))));
+    return JsonObject.of("oneOf", new JsonArray(List.copyOf(variants.values())),
+        "discriminator", JsonObject.of("propertyName", field, "mapping", mapping));
   }
 
   /** Returns the alternatives that a schema allows, none of which is a reference. */
@@ -52,7 +74,7 @@ final class SchemaComponents {
     if (targets.containsKey(schema)) {
       return followed.add(schema.getString("$ref")) ? alternativesOf(targets.get(schema), followed) : Stream.empty();
     }
-    JsonArray alternatives = schema.getJsonArray("anyOf");
+    JsonArray alternatives = schema.getJsonArray("anyOf", schema.getJsonArray("oneOf"));
     return alternatives == null ? Stream.of(schema)
         : alternatives.stream().flatMap(each -> alternativesOf((JsonObject) each, followed));
   }
@@ -65,7 +87,7 @@ final class SchemaComponents {
     for (Component each : components.values()) {
       String simple = nameOf(each.type(), false);
       boolean collides = namesakes.get(simple).size() > 1 || given.containsKey(simple);
-      String name = take(collides ? nameOf(each.type(), true) : simple, taken);
+      String name = take((collides ? nameOf(each.type(), true) : simple) + each.variant(), taken);
       each.references().values().forEach(reference -> reference.put("$ref", PATH + name));
     }
     boolean renamed;
@@ -80,6 +102,7 @@ final class SchemaComponents {
         }
       }
     } while (renamed);
+    mappings.forEach(Runnable::run);
     Map<String, Object> schemas = new TreeMap<>(given);
     components.values().forEach(each ->
         each.references().values().forEach(reference -> schemas.put(nameOf(reference), targets.get(reference))));
@@ -104,7 +127,7 @@ final class SchemaComponents {
       return "ArrayOf" + nameOf(type.getContentType(), qualified);
     }
     String name = (qualified ? type.getRawClass().getName().replace('$', '.') : type.getRawClass().getSimpleName())
-        .replaceAll("[^A-Za-z0-9._]", "_");
+        .replaceAll(NO_NAME, "_");
     return !type.hasGenericTypes() ? name : type.getBindings().getTypeParameters().stream()
         .map(each -> nameOf(each, qualified)).collect(Collectors.joining("And", name + "Of", ""));
   }

@@ -286,7 +286,7 @@ public final class ShapeComparison {
       } else {
         boolean byDefault = now.cases().containsKey(Cases.UNMARKED);
         add(byDefault ? Effect.MISREAD : Effect.UNREADABLE, path, byDefault, "the subtype " + name + " is gone",
-            "Keep a subtype of that stored name");
+            "Keep a subtype of that stored name, or mark a renamed one " + annotation("JsonTypeName", name));
       }
     });
     now.cases().keySet().stream().filter(name -> !was.cases().containsKey(name) && !name.equals(Cases.UNMARKED))

@@ -3,6 +3,8 @@ package io.borough.impl.service;
 import com.fasterxml.jackson.core.JsonParser;
 import io.borough.Payload;
 import io.borough.impl.codec.BusTypes;
+import io.borough.impl.codec.sealed.SealedTypes;
+import io.borough.impl.codec.sealed.Unions;
 import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.encoding.JsonDepth;
 import io.borough.impl.encoding.JsonText;
@@ -20,6 +22,7 @@ import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,9 +101,14 @@ final class BusArguments {
   }
 
   private static Set<String> declaredFields(Overload single) {
-    return Stream.<Class<?>>iterate(ServiceTypes.raw(single.types().get(0)), Objects::nonNull,
-        Class::getSuperclass).flatMap(type -> Arrays.stream(type.getDeclaredFields())).map(Field::getName)
-        .collect(Collectors.toSet());
+    Class<?> declared = ServiceTypes.raw(single.types().get(0));
+    Set<String> names = Stream.<Class<?>>iterate(declared, Objects::nonNull, Class::getSuperclass)
+        .flatMap(type -> Arrays.stream(type.getDeclaredFields())).map(Field::getName)
+        .collect(Collectors.toCollection(HashSet::new));
+    if (Unions.mayBeNamed(declared)) {
+      names.add(SealedTypes.NAME_FIELD);
+    }
+    return names;
   }
 
   /** Returns whether the argument that is read from an object has that object's fields, as a map does. */

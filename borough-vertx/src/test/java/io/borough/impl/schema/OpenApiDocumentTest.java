@@ -91,6 +91,30 @@ class OpenApiDocumentTest {
     assertThat(schemasOf(Directions.class).getJsonObject("HolderInput").encode()).contains("schemas/ItemInput");
   }
 
+  sealed interface Standing {}
+
+  record Trial() implements Standing {}
+
+  record Late(Standing before) implements Standing {}
+
+  interface Standings {
+    Future<Standing> standing();
+
+    Future<Late> late();
+  }
+
+  @Test
+  void aSealedTypeIsOneOfItsVariantsWithADiscriminator() {
+    JsonObject schemas = schemasOf(Standings.class);
+
+    assertThat(schemas.getJsonObject("Standing")).isEqualTo(new JsonObject("""
+        {"oneOf": [{"$ref": "~StandingLate"}, {"$ref": "~StandingTrial"}], "discriminator": {"propertyName": "type",
+          "mapping": {"Late": "~StandingLate", "Trial": "~StandingTrial"}}}""".replace("~", SchemaComponents.PATH)));
+    assertThat(schemas.getJsonObject("StandingTrial")).isEqualTo(new JsonObject("""
+        {"type": "object", "properties": {"type": {"type": "string", "const": "Trial"}}, "required": ["type"]}"""));
+    assertThat(at(schemas, "/Late/properties").fieldNames()).containsExactly("before");
+  }
+
   @Test
   void aBodyIsOptionalWhenAllParametersWereAdded() {
     assertThat(at(OpenApi.of(Directions.class), "/paths/~1partitions~1{partition}~1requests~1page/post/requestBody"))

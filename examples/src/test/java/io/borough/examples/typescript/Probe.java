@@ -40,6 +40,9 @@ public interface Probe {
   Future<Tree> tree(Tree same);
 
   @Shared
+  Future<Standing> standing(Standing same);
+
+  @Shared
   Future<String> text(String same);
 
   @Shared
@@ -84,4 +87,11 @@ public interface Probe {
 
   /** A recursive record. */
   record Tree(String label, List<Tree> children) {}
+
+  /** A sealed type without annotations. */
+  sealed interface Standing {
+    record Trial() implements Standing {}
+
+    record Active(long cents) implements Standing {}
+  }
 }

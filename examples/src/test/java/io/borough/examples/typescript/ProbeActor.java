@@ -83,6 +83,11 @@ public final class ProbeActor extends ServiceActor implements Probe {
   }
 
   @Override
+  public Future<Standing> standing(Standing same) {
+    return Future.succeededFuture(same);
+  }
+
+  @Override
   public Future<String> text(String same) {
     return Future.succeededFuture(same);
   }

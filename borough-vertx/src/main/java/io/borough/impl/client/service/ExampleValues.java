@@ -8,11 +8,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
-import io.borough.impl.codec.ExportedForms;
+import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.sealed.SealedTypes;
+import io.borough.impl.codec.sealed.Unions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.json.jackson.DatabindCodec;
 import java.lang.reflect.Modifier;
 import java.net.URI;
 import java.time.Duration;
@@ -67,8 +68,8 @@ final class ExampleValues {
       Map.entry(ZoneId.class, "UTC"),
       Map.entry(ZoneOffset.class, "Z"));
 
-  // A mapper that has seen a class ignores later mix-ins.
-  private final ObjectMapper mapper = ExportedForms.removeFrom(DatabindCodec.mapper().copy());
+  private final ObjectMapper mapper = JsonMappers.forInspection();
+  private final Unions unions = new Unions(mapper);
   private final Set<Class<?>> enclosing = new HashSet<>();
   private int fields;
 
@@ -110,6 +111,8 @@ final class ExampleValues {
     AnnotatedMember only = mapper.getSerializationConfig().introspect(type).findJsonValueAccessor();
     if (only != null) {
       return valueOf(only.getType());
+    } else if (unions.isUnion(type.getRawClass())) {
+      return variantOf(type);
     }
     BeanDescription bean = mapper.getDeserializationConfig().introspect(type);
     JsonTypeInfo typeIds = bean.getClassAnnotations().get(JsonTypeInfo.class);
@@ -117,6 +120,23 @@ final class ExampleValues {
       return subtypeOf(bean, typeIds);
     }
     return type.isAbstract() ? null : addFields(new JsonObject(), bean);
+  }
+
+  /** Returns the first variant of a sealed type that has an example. */
+  private Object variantOf(JavaType union) {
+    for (Map.Entry<String, Class<?>> variant : unions.variantsOf(union.getRawClass()).entrySet()) {
+      Object value;
+      try {
+        value = valueOf(mapper.getTypeFactory().constructSpecializedType(union, variant.getValue()));
+      } catch (IllegalArgumentException e) {
+        continue; // the variant has other type arguments, so no value of this type has it
+      }
+      if (value != null) {
+        return value instanceof JsonObject own ? JsonObject.of(SealedTypes.NAME_FIELD, variant.getKey()).mergeIn(own)
+            : JsonArray.of(variant.getKey(), value);
+      }
+    }
+    return null;
   }
 
   /** Returns an object of the first class that a type permits, if its values name their class in a field. */

@@ -104,6 +104,12 @@ public final class Unions {
         && !usesNameField(raw);
   }
 
+  /** Returns whether a class is sealed and abstract, or permitted by another. It asks no mapper, and so is quick. */
+  public static boolean mayBeNamed(Class<?> raw) {
+    return !isOfJdk(raw) && !raw.isEnum()
+        && (raw.isSealed() && !isConcrete(raw) || sealedAbove(raw).findAny().isPresent());
+  }
+
   /** Returns the names that are read as a variant. The first one is written. */
   List<String> namesOf(Class<?> variant) {
     List<String> listed = sealedAbove(variant).map(each -> ownAnnotation(each, JsonSubTypes.class))
