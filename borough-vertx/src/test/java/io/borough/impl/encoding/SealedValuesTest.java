@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
@@ -24,6 +26,7 @@ import io.borough.Payload;
 import io.borough.ViewRow;
 import io.borough.codec.Codec;
 import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.sealed.SealedTypes;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -211,6 +214,63 @@ class SealedValuesTest {
   void aVariantThatIsNotListedIsReadByTheNameThatJacksonWrites() {
     stores(Codec.of(Marked.class), new Listed(), "{'kind':'listed'}");
     stores(Codec.of(Marked.class), new Forgotten(1), "{'kind':'SealedValuesTest$Forgotten','count':1}");
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+  interface Wrapped {}
+
+  record Refund(int cents) implements Wrapped {}
+
+  @Test
+  void anAnnotatedClassHasItsNameWhereNothingIsDeclared() {
+    List<Object> both = List.of(new Listed(), new Refund(5));
+
+    assertThat(sent(both)).isEqualTo("[{\"kind\":\"listed\"},{\"Refund\":{\"cents\":5}}]");
+    assertThat(JsonMappers.asRelease14(() -> sent(both))).isEqualTo("[{},{\"cents\":5}]");
+    assertThat(sent(new Listed())).isEqualTo("{\"kind\":\"listed\"}");
+  }
+
+  static final class Computed {
+    public Standing getOne() {
+      return ACTIVE;
+    }
+
+    public List<Standing> getMany() {
+      return List.of(ACTIVE);
+    }
+  }
+
+  /** Release 14 could send a sealed type only in a property that is not read, and its digests have those bytes. */
+  @Test
+  void asRelease14OnlyAPropertyThatIsReadHasTheName() {
+    record Holder(Computed computed, Standing read) {}
+
+    JsonObject bare = new JsonObject(BARE);
+    assertThat(new JsonObject(JsonMappers.asRelease14(() -> sent(new Holder(new Computed(), ACTIVE)))))
+        .isEqualTo(JsonObject.of("computed", JsonObject.of("one", bare, "many", JsonArray.of(bare)),
+            "read", new JsonObject(NAMED)));
+  }
+
+  sealed interface Contact {}
+
+  record Phone(@JsonValue String digits) implements Contact {}
+
+  record Letter(@JsonIgnoreProperties("cents") Object enclosed, @JsonProperty("kind") String type) implements Contact {}
+
+  @Test
+  void aVariantKeepsItsOwnAnnotations() {
+    stores(Codec.of(Contact.class), new Phone("12"), "['Phone','12']");
+    assertThat(Codec.of(Contact.class).encode(new Letter(ACTIVE, "a")).toJsonObject())
+        .isEqualTo(JsonObject.of("type", "Letter", "kind", "a", "enclosed", JsonObject.of("type", "Active")));
+  }
+
+  @Test
+  void theModuleMayBeRegisteredWithTheApplicationsMapperToo() throws IOException {
+    ObjectMapper mapper = JsonMappers.derive(new ObjectMapper().registerModule(new SealedTypes(() -> false)));
+
+    assertThat(mapper.writeValueAsString(List.of(ACTIVE))).isEqualTo("[" + NAMED + "]");
+    assertThat(mapper.readValue(NAMED, Active.class)).isEqualTo(mapper.readValue(NAMED, Standing.class));
+    assertThat(mapper.readValue("{\"kind\":\"SealedValuesTest$Forgotten\"}", Marked.class)).isEqualTo(new Forgotten(0));
   }
 
   @JsonSubTypes(@JsonSubTypes.Type(value = Renamed.class, names = {"New", "Old"}))

@@ -52,13 +52,13 @@ final class OwnName extends BeanDeserializerModifier {
   private static AnnotatedMethod setterFor(DeserializationConfig config) {
     try {
       return new AnnotatedMethod(new TypeResolutionContext.Empty(config.getTypeFactory()),
-          OwnName.class.getDeclaredMethod("discard", String.class), new AnnotationMap(), null);
+          OwnName.class.getMethod("discard", String.class), new AnnotationMap(), null);
     } catch (NoSuchMethodException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  static void discard(String name) {
+  public static void discard(String name) {
     // The class of the value says all that its name does.
   }
 

@@ -23,25 +23,29 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Answers for sealed types what their annotations leave open. It stands behind the mapper's own introspector. */
 final class SealedIntrospector extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1L;
 
   private final transient Unions unions;
+  private final transient Predicate<AnnotatedMember> unnamed;
 
-  SealedIntrospector(Unions unions) {
+  /** Takes the test whether a field holds the values of a union without their names. */
+  SealedIntrospector(Unions unions, Predicate<AnnotatedMember> unnamed) {
     this.unions = unions;
+    this.unnamed = unnamed;
   }
 
   @Override
   public TypeResolverBuilder<?> findTypeResolver(MapperConfig<?> config, AnnotatedClass annotated, JavaType type) {
-    return unions.isUnion(annotated.getRawType()) ? new Builder(unions) : null;
+    return unions.isUnion(annotated.getRawType()) ? new Builder() : null;
   }
 
   @Override
   public TypeResolverBuilder<?> findPropertyTypeResolver(MapperConfig<?> config, AnnotatedMember field, JavaType type) {
-    return Unions.hasOwnForm(field) && unions.isUnion(type.getRawClass()) ? new NoNames() : null;
+    return unions.isUnion(type.getRawClass()) && unnamed.test(field) ? new NoNames() : null;
   }
 
   @Override
@@ -92,16 +96,10 @@ final class SealedIntrospector extends NopAnnotationIntrospector {
         ? type.getSimpleName() : type.getName().substring(type.getName().lastIndexOf('.') + 1);
   }
 
-  private static final class Builder extends StdTypeResolverBuilder {
-    private final Unions unions;
-
-    Builder(Unions unions) {
-      this.unions = unions;
-    }
-
+  private final class Builder extends StdTypeResolverBuilder {
     @Override
     public TypeSerializer buildTypeSerializer(SerializationConfig config, JavaType union, Collection<NamedType> all) {
-      return new UnionWriter(namesOf(union, config));
+      return new UnionWriter(namesOf(union, config), unnamed);
     }
 
     @Override

@@ -3,10 +3,12 @@ package io.borough.impl.codec.sealed;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The Jackson module that gives {@link Unions} their form, and completes the {@code @JsonSubTypes} of a sealed type
@@ -25,7 +27,7 @@ public final class SealedTypes extends SimpleModule {
   /**
    * Creates the module.
    *
-   * @param namesOnlyInUnions is asked at each write whether a variant lacks its name where nothing is declared
+   * @param namesOnlyInUnions tells whether a variant has its name only where a reader declares a union
    */
   public SealedTypes(BooleanSupplier namesOnlyInUnions) {
     super(SealedTypes.class.getName());
@@ -36,8 +38,10 @@ public final class SealedTypes extends SimpleModule {
   public void setupModule(SetupContext context) {
     super.setupModule(context);
     Unions unions = new Unions(context.getOwner());
-    context.appendAnnotationIntrospector(new SealedIntrospector(unions));
-    context.addBeanSerializerModifier(new VariantWriter.Modifier(unions, namesOnlyInUnions));
+    Predicate<AnnotatedMember> unnamed = field -> field != null
+        && (Unions.hasOwnForm(field) || namesOnlyInUnions.getAsBoolean() && unions.isOnlyWritten(field));
+    context.appendAnnotationIntrospector(new SealedIntrospector(unions, unnamed));
+    context.addBeanSerializerModifier(new VariantWriter.Modifier(unions, unnamed, namesOnlyInUnions));
     context.addBeanDeserializerModifier(new OwnName(unions));
   }
 

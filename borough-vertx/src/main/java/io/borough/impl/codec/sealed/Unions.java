@@ -155,6 +155,15 @@ public final class Unions {
             written.contentConverter());
   }
 
+  /** Returns whether a getter gives a property for which its class has no field, setter or parameter. */
+  boolean isOnlyWritten(AnnotatedMember getter) {
+    JavaType owner = mapper.constructType(getter.getDeclaringClass());
+    return mapper.getSerializationConfig().introspect(owner).findProperties().stream()
+        .filter(each -> each.hasGetter() && each.getGetter().getMember().equals(getter.getMember()))
+        .anyMatch(written -> reading().introspect(owner).findProperties().stream()
+            .noneMatch(read -> read.getName().equals(written.getName()) && read.couldDeserialize()));
+  }
+
   DeserializationConfig reading() {
     return mapper.getDeserializationConfig();
   }
