@@ -54,8 +54,8 @@ final class ActorMembers implements ActorAccess {
   }
 
   @Override
-  public void checkInternalMarks(ServiceActor actor) {
-    actor.checkInternalMarks();
+  public void checkService(ServiceActor actor) {
+    actor.checkService();
   }
 
   @Override

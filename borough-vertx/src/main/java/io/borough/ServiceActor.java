@@ -122,9 +122,11 @@ public abstract class ServiceActor extends PartitionActor {
     return this;
   }
 
-  final void checkInternalMarks() {
-    if (ActorClasses.hasInternal(getClass())) { // a class without them may be deployed though it is no service
-      ActorClasses.checkInternal(getClass(), service != null ? service : ActorClasses.serviceOf(getClass()));
+  final void checkService() {
+    if (service != null) {
+      ActorClasses.checkInternal(getClass(), service);
+    } else if (ActorClasses.hasInterfaces(getClass())) { // a class without any may still take timers and results
+      ActorClasses.checkedServiceOf(getClass());
     }
   }
 
@@ -204,8 +206,8 @@ public abstract class ServiceActor extends PartitionActor {
     if (service == null) {
       service = ActorClasses.serviceOf(getClass());
     }
-    if (!checked) { // a deployment may have had no actor to look at
-      checkInternalMarks();
+    if (!checked) { // the supplier may have given its deployment an actor of another class
+      ActorClasses.checkInternal(getClass(), service);
       checked = true;
     }
     return service;

@@ -109,7 +109,7 @@ public interface ViewFunction {
     Declarations.requireCodec(name, codec);
     Objects.requireNonNull(rows, "rows");
     Buffer key = Declarations.keyOf("value", name, "");
-    return new RangedViewFunction(Declarations.describe("value", name), KeyRange.all().gte(key).lte(key),
+    return new RangedViewFunction(Declarations.describe("value", name), codec, KeyRange.all().gte(key).lte(key),
         (partition, entry) -> rows.apply(partition, codec.decode(entry.value())));
   }
 
@@ -173,7 +173,7 @@ public interface ViewFunction {
     Declarations.requireCodec(name, values);
     Objects.requireNonNull(rows, "rows");
     Buffer prefix = Declarations.keyOf("table", name, "/");
-    return new RangedViewFunction(Declarations.describe("table", name), KeyRange.prefix(prefix),
+    return new RangedViewFunction(Declarations.describe("table", name), values, KeyRange.prefix(prefix),
         (partition, entry) -> rows.apply(partition, new Page.Row<>(
             keys.decode(entry.key().getBuffer(prefix.length(), entry.key().length())), values.decode(entry.value()))));
   }

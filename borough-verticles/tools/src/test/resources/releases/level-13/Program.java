@@ -858,7 +858,7 @@ public final class Program {
     report.accept("a described call", call.method() + " " + call.arguments());
     report.accept("a later retry", new RetryLater(MINUTE, "busy").delay().toString());
     report.accept("a later retry", "by a header: " + RetryLater.fromHeader("120", "busy").delay());
-    BoroughOptions strict = new BoroughOptions(JsonObject.of("schemaCheck", "STRICT", "stopTimeoutMs", "1m"));
+    BoroughOptions strict = new BoroughOptions(JsonObject.of("schemaCheck", "REFUSE", "stopTimeoutMs", "1m"));
     report.accept("options", "of level 13: " + List.of(strict.getSchemaCheck(), strict.getStopTimeoutMs()));
     report.accept("a time by cron", LEAP_DAYS.next(Instant.parse("2017-01-01T00:00:00Z")).toString());
     report.accept("a principal", Principal.of("ada", JsonObject.of("staff", true)).claims().encode());

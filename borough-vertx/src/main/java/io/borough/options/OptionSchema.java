@@ -1,6 +1,7 @@
 package io.borough.options;
 
 import io.borough.impl.options.Checks;
+import io.borough.impl.options.DeletedOptions;
 import io.borough.impl.options.OptionValues;
 import io.vertx.core.MultiMap;
 import io.vertx.core.json.JsonArray;
@@ -163,7 +164,8 @@ final class OptionSchema {
         return constant;
       }
     }
-    throw new IllegalArgumentException(name + ": \"" + text + "\" is not one of " + List.of(constants));
+    throw new IllegalArgumentException(name + ": \"" + text + "\" is not one of " + List.of(constants)
+        + DeletedOptions.stepOfValue(name, text).map(step -> ": " + step).orElse(""));
   }
 
   private static MultiMap readHeaders(String name, Object value) {

@@ -6,16 +6,11 @@ public enum SchemaCheck {
   REFUSE,
   /** The deployment serves at once, and the node logs the differences. The cluster remembers it as accepted. */
   WARN,
-  /** The node compares and remembers nothing, and creates no actor to read its declarations. */
-  OFF,
-  /**
-   * As {@link #REFUSE}, and also refuses what the check only suspects, such as a stored field that goes when one of
-   * another name comes.
-   */
-  STRICT;
+  /** The node compares and remembers nothing. It still refuses actors that cannot be created. */
+  OFF;
 
   /** {@return whether an unsafe change is refused} */
   public boolean refuses() {
-    return this == REFUSE || this == STRICT;
+    return this == REFUSE;
   }
 }

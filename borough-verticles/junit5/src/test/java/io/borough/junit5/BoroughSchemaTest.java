@@ -62,7 +62,11 @@ class BoroughSchemaTest {
   }
 
   private static BoroughSchema storing(Class<?> stored) {
-    return BoroughSchema.of(node -> deploy(node, Order.class, stored, 0));
+    return storing(stored, 0);
+  }
+
+  private static BoroughSchema storing(Class<?> stored, int version) {
+    return BoroughSchema.of(node -> deploy(node, Order.class, stored, version));
   }
 
   private static BoroughSchema serving(Class<? super OrderActor> service, String task, TaskOptions options) {
@@ -78,15 +82,15 @@ class BoroughSchemaTest {
     storing(First.class).check(file, "update");
     storing(First.class).assertCompatibleWith(file);
 
-    assertThatThrownBy(() -> storing(Second.class).assertCompatibleWith(file)).hasMessageContaining("lacks");
-    storing(Second.class).check(file, "update");
+    assertThatThrownBy(() -> storing(Second.class, 1).assertCompatibleWith(file)).hasMessageContaining("lacks");
+    storing(Second.class, 1).check(file, "update");
 
-    assertThatThrownBy(() -> storing(Third.class).check(file, "update")).isInstanceOf(AssertionError.class)
+    assertThatThrownBy(() -> storing(Third.class, 1).check(file, "update")).isInstanceOf(AssertionError.class)
         .hasMessageContainingAll("order/*, the value order: the field note is gone", "@JsonProperty(\"note\")");
-    assertThatThrownBy(() -> storing(Third.class).check(file, "true")).hasMessageContaining("update or replace");
-    assertThat(file).hasContent(storing(Second.class).toString());
-    storing(Third.class).check(file, "replace");
-    storing(Third.class).assertCompatibleWith(file);
+    assertThatThrownBy(() -> storing(Third.class, 1).check(file, "true")).hasMessageContaining("update or replace");
+    assertThat(file).hasContent(storing(Second.class, 1).toString());
+    storing(Third.class, 1).check(file, "replace");
+    storing(Third.class, 1).assertCompatibleWith(file);
   }
 
   @Test
@@ -111,6 +115,13 @@ class BoroughSchemaTest {
         .hasMessageContainingAll("@MethodName(\"lapse\")", "setStoredName(\"charge\")");
     assertThat(serving(MarkedOrder.class, "pay", new TaskOptions().setStoredName("charge")))
         .hasToString(before.toString());
+  }
+
+  @Test
+  void aNewStoredFieldNeedsAHigherVersion() {
+    assertThatThrownBy(() -> storing(Second.class).assertCompatibleWith(storing(First.class)))
+        .hasMessageContainingAll("the new field note", "setVersion(1)");
+    storing(Second.class, 1).assertCompatibleWith(storing(First.class));
   }
 
   @Test

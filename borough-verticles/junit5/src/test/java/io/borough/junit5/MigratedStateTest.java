@@ -17,14 +17,13 @@ import io.borough.error.ErrorCode;
 import io.borough.junit5.Orders.Price;
 import io.borough.junit5.Orders.Renamed;
 import io.borough.options.BoroughOptions;
-import io.borough.options.SchemaCheck;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A migration excuses only the changes that it converts. {@link StoredBytesTest} has the default for guesses. */
+/** A migration excuses only the changes that it converts. */
 @NodeTest
 @BoroughTest(perTest = true, callSeconds = 60, timeoutSeconds = 180)
 class MigratedStateTest {
@@ -32,7 +31,7 @@ class MigratedStateTest {
 
   @Configure
   static void configure(BoroughOptions options) {
-    options.setShards(1).setSchemaCheck(SchemaCheck.STRICT);
+    options.setShards(1);
   }
 
   private static String closed(Borough borough, String partition) {

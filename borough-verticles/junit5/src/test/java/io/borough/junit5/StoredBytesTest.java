@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.borough.Borough;
 import io.borough.PartitionActor;
 import io.borough.Payload;
@@ -13,6 +14,7 @@ import io.borough.ServiceActor;
 import io.borough.Turn;
 import io.borough.ViewFunction;
 import io.borough.ViewRow;
+import io.borough.WriteBatch;
 import io.borough.codec.Codec;
 import io.borough.error.RetryLater;
 import io.borough.impl.recording.DescribedCall;
@@ -34,7 +36,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Stored bytes decide on the changes that harm only some data. A guess refuses nothing, and is a strict finding. */
+/** Stored bytes decide on the changes that harm only some data. A guess is refused too. */
 @NodeTest
 @BoroughTest(perTest = true, strict = true, lenient = "*", callSeconds = 60, timeoutSeconds = 180)
 class StoredBytesTest {
@@ -132,8 +134,7 @@ class StoredBytesTest {
 
     cluster.roll(Orders.of(1, Nested.class).migrating((actor, step) ->
         step.takeValue("order", Nested.class, actor.order::set)));
-    read(borough, "order/2");
-    assertThat(cluster.takeFindings()).singleElement().asString().contains("address.city", "in the new type");
+    assertThatThrownBy(() -> read(borough, "order/2")).hasMessageContainingAll("address.city", "previous type");
   }
 
   /** Returns code with a view for each row. The actors' version makes the start check these views. */
@@ -159,9 +160,8 @@ class StoredBytesTest {
 
     assertRefused(viewing(1, Map.of("floats", () -> ViewRow.of(19.99, ""),
         "days", () -> ViewRow.of(LocalDate.of(2030, 1, 7), ""), "parts", () -> ViewRow.of(new Fraction("a", 7), ""),
-        "cities", () -> ViewRow.of("a", new Nested(new Address("b", "Oslo"))))), "the view floats", "the view parts");
-
-    assertThat(String.join("\n", cluster.takeFindings())).contains("the view days", "the view cities");
+        "cities", () -> ViewRow.of("a", new Nested(new Address("b", "Oslo"))))), "the view floats", "the view parts",
+        "the view days", "the view cities");
   }
 
   record Both(long cents, long priceCents) {}
@@ -215,29 +215,57 @@ class StoredBytesTest {
   }
 
   @Test
-  void aMigrationMayDropAFieldOrAValueAndAddAnUnrelatedOne() {
+  void aMigrationMustSayThatItDropsAFieldOrAValueWhenAnUnrelatedOneComes() {
     record Cart(String user, String coupon) {}
-
     record Local(String user, String locale) {}
-
+    @JsonIgnoreProperties("coupon")
+    record Confirmed(String user, String locale) {}
     cluster.roll(Orders.of(0, Cart.class));
-    store(borough, "order/kept", "{\"user\":\"ada\",\"coupon\":\"X\"}");
-    store(borough, "order/rewritten", "{\"user\":\"bob\",\"coupon\":\"X\"}");
-    cluster.roll(Orders.of(1, Local.class).migrating((actor, step) -> {
-      if (step.turn().partition().equals("order/rewritten")) {
-        actor.order.update(cart -> new Local(cart.user(), null));
-      }
-      return Future.succeededFuture(true);
-    }));
+    store(borough, "order/1", "{\"user\":\"ada\",\"coupon\":\"X\"}");
 
-    assertThat(read(borough, "order/kept")).isEqualTo("Local[user=ada, locale=null]");
-    assertThat(read(borough, "order/rewritten")).isEqualTo("Local[user=bob, locale=null]");
-    cluster.node(0).borough().view("locales", 1, "order/*", ViewFunction.ofValue("order", Local.class,
-        (order, cart) -> List.of(ViewRow.of(cart.user(), "" + cart.locale())))).awaitCurrent(Duration.ofMinutes(1))
-        .await();
-    cluster.roll(Orders.of(2, Local.class).named("draft"));
-    assertThat(read(borough, "order/kept")).isEqualTo("null");
-    assertThat(String.join("\n", cluster.takeFindings())).contains("coupon", "a view", "draft would begin empty");
+    cluster.roll(Orders.of(1, Local.class));
+    assertThatThrownBy(() -> read(borough, "order/1")).hasMessageContaining("@JsonIgnoreProperties(\"coupon\")");
+    cluster.roll(Orders.of(1, Confirmed.class));
+    assertThat(read(borough, "order/1")).isEqualTo("Confirmed[user=ada, locale=null]");
+
+    cluster.roll(Orders.of(2, Confirmed.class).named("draft"));
+    assertThatThrownBy(() -> read(borough, "order/1")).hasMessageContaining("draft would begin empty");
+    cluster.roll(Orders.of(2, Confirmed.class).named("draft")
+        .migrating((actor, step) -> step.takeValue("order", Confirmed.class, dropped -> { })));
+    assertThat(read(borough, "order/1")).isEqualTo("null");
+  }
+
+  @Test
+  void aGuessedMoveIsRefusedByBothChecksUntilItsRemovalIsConfirmed() {
+    record Trip(String city, List<Street> stops) {}
+    record Stops(List<Address> stops) {}
+    @JsonIgnoreProperties("city")
+    record Confirmed(List<Address> stops) {}
+    Function<Borough, Future<?>> before = storing(0, Trip.class, Codec.int64());
+    Function<Borough, Future<?>> after = storing(1, Stops.class, Codec.int64());
+    cluster.roll(before);
+    store(borough, "order/1", "{\"city\":\"Oslo\",\"stops\":[{}]}");
+
+    assertRefused(after, "the field city is gone", "@JsonIgnoreProperties(\"city\")");
+    assertThatThrownBy(() -> BoroughSchema.of(after).assertCompatibleWith(BoroughSchema.of(before)))
+        .hasMessageContaining("the field city is gone");
+    cluster.roll(storing(1, Confirmed.class, Codec.int64()));
+  }
+
+  @Test
+  void anIncompleteSearchAsksForAMigrationWhoseCheckReadsEveryRow() {
+    cluster.roll(storing(0, Flat.class, Codec.ordered(Long.class)));
+    WriteBatch rows = borough.partition("order/1").batch();
+    for (long row = 0; row <= 2_500; row++) {
+      rows.put(Orders.rowKey(Long.class, row), Buffer.buffer(row < 2_500 ? "{}" : "{\"city\":\"Oslo\"}"));
+    }
+    rows.write().await();
+
+    assertRefused(storing(1, Nested.class, Codec.ordered(Long.class)), "Only a part of the data", "migrateState");
+    cluster.roll(Orders.of(1, Nested.class));
+    assertThatThrownBy(() -> read(borough, "order/1")).hasMessageContaining("address.city");
+    borough.partition("order/1").delete(Orders.rowKey(Long.class, 2_500L)).await();
+    assertThat(read(borough, "order/1")).isEqualTo("null");
   }
 
   enum State { HELD, RESERVED }

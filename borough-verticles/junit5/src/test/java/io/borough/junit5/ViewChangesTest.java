@@ -173,23 +173,20 @@ class ViewChangesTest {
   }
 
   @Test
-  void aValueOfAnotherObjectDoesNotFillANewFieldOfTheSameName(Borough borough, BoroughCluster cluster) {
+  void aRowThatLosesAFieldAndGainsAnotherNeedsTheViewsNextVersion(Borough borough, BoroughCluster cluster) {
     record Buyer(String coupon) {}
-
     record Sale(String name, Buyer buyer) {}
-
     record NewBuyer(String name, String locale) {}
-
     record NewSale(String name, NewBuyer buyer) {}
-
+    Function<Price, ViewRow> changed = price -> ViewRow.of("all", new NewSale("fig", new NewBuyer(null, null)));
     build(cluster, price -> ViewRow.of("all", new Sale("fig", new Buyer("SPRING"))));
 
-    warningsOf(() -> {
-      cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", new NewSale("fig", new NewBuyer(null, null)))));
-      assertThat(row(cluster.node(0).borough()).valueAs(NewSale.class).name()).isEqualTo("fig");
-      store(borough, "order/2", "{\"cents\":700}");
-      borough.view("prices").awaitCurrent(PATIENCE).await();
-    });
+    cluster.roll(withView(FIRST, 1, changed));
+    assertThat(stuck(borough)).contains("coupon", "version above 1");
+
+    cluster.roll(withView(FIRST, 2, changed));
+    cluster.awaitDrained(PATIENCE);
+    assertThat(row(borough).valueAs(NewSale.class).name()).isEqualTo("fig");
   }
 
   static final class Lazy {

@@ -14,7 +14,6 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;
-import io.borough.options.SchemaCheck;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -114,8 +113,10 @@ final class Admission {
                 .compose(objections -> objections.isEmpty() ? rememberNow(candidate, histories)
                     : Future.failedFuture(refusal(objections))))
         .recover(cause -> {
-          if (Failures.of(cause).code() == ErrorCode.KEY_TOO_LARGE) { // nothing is remembered of such a pattern
-            return Future.succeededFuture(false);
+          if (limitOf(cause) != null) {
+            return Future.failedFuture(refusal(List.of("The cluster cannot remember the schemas of "
+                + candidate.actors().keySet() + ", so it could not check their changes: " + Failures.messageOf(cause)
+                + ". Raise " + limitOf(cause) + " on every node.")));
           } else if (!isTransient(cause)) {
             return Future.failedFuture(cause);
           } else if (closed || deadline.hasPassed()) {
@@ -155,7 +156,8 @@ final class Admission {
   private Future<Boolean> rememberNow(OfferedCode candidate, Map<String, SchemaStore.History> histories) {
     return metData(candidate, histories, host.savedRing() != null) // a new cluster's start waits for no further shard
         .compose(met -> store.remember(candidate, histories, met)).map(true)
-        .recover(cause -> isTransient(cause) && Failures.of(cause).code() != ErrorCode.DISK_FULL
+        .recover(cause -> limitOf(cause) != null
+            || isTransient(cause) && Failures.of(cause).code() != ErrorCode.DISK_FULL
             ? Future.failedFuture(cause) : Future.succeededFuture(false));
   }
 
@@ -184,8 +186,7 @@ final class Admission {
       Map<String, SchemaStore.History> histories) {
     List<String> subjects = changed(candidate, served, histories).stream()
         .filter(subject -> !histories.get(subject).list().digests().isEmpty()).toList();
-    return new Review(host, context, store, candidate, served, () -> !closed)
-        .objections(subjects, options.getSchemaCheck() == SchemaCheck.STRICT);
+    return new Review(host, context, store, candidate, served, () -> !closed).objections(subjects);
   }
 
   /** Returns the subjects of the parts that neither this node nor its cluster has served. */
@@ -194,6 +195,16 @@ final class Admission {
     return candidate.parts().stream()
         .filter(part -> !served.has(part.digest()) && !histories.get(part.subject()).list().has(part.digest()))
         .map(OfferedCode.Part::subject).toList();
+  }
+
+  /** Returns the option whose size a failed call has exceeded, or null. */
+  private static String limitOf(Throwable cause) {
+    return switch (Failures.of(cause).code()) {
+      case KEY_TOO_LARGE -> "maxKeyBytes";
+      case VALUE_TOO_LARGE -> "maxValueBytes";
+      case BATCH_TOO_LARGE -> "maxBatchBytes";
+      default -> null;
+    };
   }
 
   private static boolean isTransient(Throwable cause) {

@@ -8,7 +8,6 @@ import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.log.Escapes;
 import io.borough.impl.schema.Hazard;
@@ -47,6 +46,8 @@ final class HazardSearch {
   private static final int MAX_ENTRIES = 2_500; // above the steps and undos of a run
   private static final int MAX_CALLS = 1_000; // of each kind in a partition, so that others are searched too
   private static final String PARTIAL = " Only a part of the data was searched.";
+  private static final String GROWING = " Other nodes are running and may store such data.";
+  private static final String OR_NEW_METHOD = " Or add a method of another name for the new form.";
 
   private final SchemaHost host;
   private final SchemaStore store;
@@ -67,8 +68,12 @@ final class HazardSearch {
     this.deadline = Deadline.after(host.ticker(), SEARCH_MS);
   }
 
-  /** Returns a line for each hazard that refuses the deployment, and warns of the others. */
-  Future<List<String>> objections(boolean refusesGuesses) {
+  /**
+   * Returns a line for each hazard that the search has not ruled out.
+   *
+   * @param runsElsewhere tells whether other nodes serve a pattern
+   */
+  Future<List<String>> objections(Predicate<String> runsElsewhere) {
     List<Future<?>> searches = new ArrayList<>();
     hazards.stream().filter(each -> each.holder() != Holder.RESULT).map(Hazard::pattern).filter(Objects::nonNull)
         .distinct().forEach(pattern -> searches.add(inPartitions(pattern, this::inStateAndTimers)));
@@ -79,20 +84,20 @@ final class HazardSearch {
     if (hazards.stream().anyMatch(each -> each.holder() == Holder.RESULT)) {
       searches.add(store.patterns().compose(all -> SchemaStore.inOrder(all, this::inRunsOf)));
     }
-    return Future.join(searches).map(searched -> judge(refusesGuesses));
+    return Future.join(searches).map(searched -> judge(runsElsewhere));
   }
 
-  private List<String> judge(boolean refusesGuesses) {
+  private List<String> judge(Predicate<String> runsElsewhere) {
     List<String> objections = new ArrayList<>();
     for (Hazard each : hazards) {
       if (harmed.containsKey(each)) {
-        Consumer<String> verdict =
-            each.evidence() == Evidence.NONE && !refusesGuesses ? ValueWarnings::report : objections::add;
-        verdict.accept(each + " Stored: " + Escapes.line(harmed.get(each)) + ".");
-      } else if (isPartial && (refusesGuesses || each.evidence() == Evidence.ALIAS)) {
-        objections.add(each + PARTIAL);
-      } else if (isPartial || each.evidence() != Evidence.BYTES) { // older nodes may still store such bytes
-        LOG.warn("The deployment has changed: {}{}", each, isPartial ? PARTIAL : "");
+        objections.add(each + " Stored: " + Escapes.line(harmed.get(each)) + ".");
+      } else if (isPartial) { // each remedy ends the hazard, so it needs no search
+        objections.add(each + (each.isOfState() ? "" : OR_NEW_METHOD) + PARTIAL);
+      } else if (each.isOfState() && each.evidence() != Evidence.BYTES && runsElsewhere.test(each.pattern())) {
+        objections.add(each + GROWING);
+      } else if (each.evidence() != Evidence.BYTES) {
+        LOG.info("Nothing is stored that this change would harm: {}", each);
       }
     }
     return objections;

@@ -22,7 +22,6 @@ final class RememberedSchemas {
 
   private final SchemaHost host;
   private final SchemaStore store;
-  private final boolean refusesGuesses;
   private final Map<String, Remembered> remembered = new ConcurrentHashMap<>(); // by patterns
   private final Map<List<String>, Compared> compared = new ConcurrentHashMap<>(); // by a pattern and its predecessor
 
@@ -40,8 +39,7 @@ final class RememberedSchemas {
 
   private record Compared(List<ActorSchema> history, Actors actors, OldForms forms) {}
 
-  RememberedSchemas(SchemaHost host, boolean refusesGuesses) {
-    this.refusesGuesses = refusesGuesses;
+  RememberedSchemas(SchemaHost host) {
     this.host = host;
     this.store = new SchemaStore(host.cluster().partition(FeedScope.SCHEMA_PARTITION, CALL_MS));
   }
@@ -106,7 +104,7 @@ final class RememberedSchemas {
     Compared known = compared.get(patterns);
     return known != null && known.actors() == actors && known.history().equals(history)
         ? Future.succeededFuture(known.forms())
-        : context.executeBlocking(() -> new OldForms(history, actors.schema(), actors.state(), refusesGuesses), false)
+        : context.executeBlocking(() -> new OldForms(history, actors.schema(), actors.state()), false)
             .onSuccess(forms -> compared.put(patterns, new Compared(history, actors, forms)));
   }
 }

@@ -72,19 +72,20 @@ final class Review {
   }
 
   /** Returns a line with its remedy for each harmful difference of some parts, and logs the other differences. */
-  Future<List<String>> objections(List<String> subjects, boolean refusesGuesses) {
+  Future<List<String>> objections(List<String> subjects) {
     return SchemaStore.inOrder(subjects, subject -> subject.equals(OfferedCode.OUTLINE)
             ? store.read(subject, Outline::of).compose(this::compareOutline) : compare(subject, subject, subject))
         .compose(compared -> countPending())
-        .compose(counted -> searchForHazards(refusesGuesses))
+        .compose(counted -> searchForHazards())
         .compose(searched -> withWaysBack(subjects));
   }
 
   /** Reads data only for a candidate that nothing else refuses. A longer pattern may run on other nodes alone. */
-  private Future<?> searchForHazards(boolean refusesGuesses) {
+  private Future<?> searchForHazards() {
     host.liveNodes().all().forEach(node -> patterns.addAll(node.turns()));
     return hazards.isEmpty() || !objections.isEmpty() ? Future.succeededFuture()
-        : new HazardSearch(host, store, candidate, patterns, hazards).objections(refusesGuesses)
+        : new HazardSearch(host, store, candidate, patterns, hazards)
+            .objections(pattern -> runsElsewhere(List.of(pattern)))
             .map(objections::addAll);
   }
 

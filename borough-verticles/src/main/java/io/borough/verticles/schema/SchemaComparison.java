@@ -73,7 +73,8 @@ public final class SchemaComparison {
     before.tasks().stream().filter(task -> !now.tasks().contains(task))
         .forEach(task -> found.add(taskGone(task, before.taskTypes())));
     found.addAll(ofTasks(List.of(before.taskTypes()), now.taskTypes(), now.tasks()));
-    if (found.stream().allMatch(each -> each.kind() == Kind.WARNING)) { // or the hazards would repeat a difference
+    if (found.stream().allMatch(each -> each.kind() == Kind.WARNING || each.kind() == Kind.NEEDS_VERSION)) {
+      // Beside any other difference, the hazards would repeat it.
       hazards.forEach(each -> found.add(each.withoutData()));
     }
     return found;
@@ -193,14 +194,24 @@ public final class SchemaComparison {
       }
       switch (each.effect()) {
         case UNKNOWN -> add(Kind.WARNING, null, at, each.problem(), each.remedy());
-        case EXTENDED, REDUCED -> {
+        case EXTENDED, LOSSY, REDUCED -> {
           if (now.version() == was.version()) { // otherwise older code never reads what the newer one writes
-            add(Kind.WARNING, null, at, each.problem(), each.remedy() + ". Or raise ActorOptions.setVersion");
+            addForOlderCode(at, each);
           }
         }
         case MERGED -> add(Kind.MERGES, null, at, each.problem(), each.remedy() + OR_MIGRATE);
         default -> add(Kind.MISREADS_STATE, null, at, each.problem(), each.remedy() + OR_MIGRATE);
       }
+    }
+  }
+
+  private void addForOlderCode(String at, Finding change) {
+    String raise = "Deploy the actors with ActorOptions.setVersion(" + (now.version() + 1L) + "), so that older code"
+        + " leaves their partitions alone";
+    if (change.effect() == Effect.EXTENDED) {
+      add(Kind.WARNING, null, at, change.problem(), change.remedy() + ". Or raise ActorOptions.setVersion");
+    } else {
+      add(Kind.NEEDS_VERSION, null, at, change.problem(), raise);
     }
   }
 
@@ -244,7 +255,8 @@ public final class SchemaComparison {
         case UNREADABLE -> unreadable;
         default -> Kind.WARNING;
       };
-      if (each.effect() != Effect.EXTENDED || unreadable != Kind.WARNING) { // an older caller needs no new field
+      boolean isNew = each.effect() == Effect.EXTENDED || each.effect() == Effect.LOSSY;
+      if (!isNew || unreadable != Kind.WARNING) { // an older caller needs no new field
         add(kind, name, place + (each.path().isEmpty() ? "" : ", at " + each.path()), each.problem(),
             each.remedy() + (kind == Kind.WARNING ? "" : ". Or add a method of another name for the new form"));
       }

@@ -3,6 +3,7 @@ package io.borough.verticles.schema;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ServiceActor;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.error.Failures;
@@ -17,7 +18,6 @@ import io.borough.options.Consistency;
 import io.borough.options.SchemaCheck;
 import io.borough.verticles.handler.Deployment.Actors;
 import io.borough.verticles.handler.DeploymentRegistry;
-import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.task.TaskInterface;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -34,7 +34,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
+import java.util.stream.Stream;
 
 /**
  * Holds the application's code back until its schemas are accepted. What is deployed before the node joins its ring is
@@ -46,12 +46,13 @@ public final class SchemaGate {
   /** Why a start or a deployment waits. */
   public static final String NEEDS_CLUSTER = "changed code is compared with the cluster's schemas and pending work,"
       + " which needs a leader for every shard (schemaCheck)";
-  private static final Logger LOG = EscapingLogger.of(SchemaGate.class);
+  private static final int MAX_CAUSES = 16;
 
   private final BoroughOptions options;
   private final DeploymentRegistry registry;
   // The schemas of the actors that wait for the next start. Guarded by this, as all below.
   private final Map<Actors, Future<ActorSchema>> waiting = new LinkedHashMap<>();
+  private final Map<String, Future<?>> created = new TreeMap<>(); // the first actors of these, by their patterns
   private final Set<Class<?>> starters = new HashSet<>(); // instances of one verticle pass lambdas of one class
   private final Map<String, Future<Void>> later = new HashMap<>(); // open and refused checks, by their patterns
   private Outline atStart; // null unless the start has no deployments of its own
@@ -103,6 +104,8 @@ public final class SchemaGate {
     Future<ActorSchema> described = deployed.compose(running -> describe(actors, settings))
         .andThen(done -> actors.setSchema(done.result()));
     if (run == null) {
+      created.put(actors.pattern(),
+          described.recover(cause -> deployed.succeeded() ? described : Future.succeededFuture()));
       waiting.keySet().removeIf(each -> !registry.has(each));
       waiting.put(actors, described.otherwiseEmpty());
       return described.mapEmpty();
@@ -130,31 +133,34 @@ public final class SchemaGate {
     return Future.all(List.copyOf(later.values())).mapEmpty();
   }
 
-  /** Returns the schema of actors, or null when they are not checked. Creates an actor for that, on their context. */
+  /**
+   * Creates an actor on the actors' context, and returns its schema, or null when nothing is compared. Fails when no
+   * actor can be created: every activation would fail in the same way.
+   */
   private Future<ActorSchema> describe(Actors actors, ActorOptions settings) {
-    if (options.getSchemaCheck() == SchemaCheck.OFF) {
-      return Future.succeededFuture();
-    }
     Context context = actors.context();
     return CallerContext.later(context, Future.succeededFuture())
         .<PartitionActor>map(now -> actors.actor().get())
-        .compose(actor -> {
-          ActorCalls.checkInternalMarks(actor); // fails the deployment
-          return context.executeBlocking(() -> {
-            actors.learnState(actor);
-            return ActorSchemas.of(actor, settings);
-          }, false).recover(cause -> unchecked(actors, cause));
-        }, cause -> unchecked(actors, cause)); // a supplier may need what the application sets up later
+        .compose(actor -> context.executeBlocking(() -> {
+          actors.learnState(ActorCalls.deployable(actor));
+          return options.getSchemaCheck() == SchemaCheck.OFF ? null : ActorSchemas.of(actor, settings);
+        }, false))
+        .recover(cause -> Future.failedFuture(unworkable(actors.pattern(), cause)));
   }
 
-  private static Future<ActorSchema> unchecked(Actors actors, Throwable cause) {
-    LOG.warn("The schema of {} is not checked, because no actor could be created and described: {}", actors.pattern(),
-        Failures.messageOf(cause));
-    return Future.succeededFuture();
+  /** A class's initializer and reflection wrap the cause in a failure without a message. */
+  private static BoroughException unworkable(String pattern, Throwable failure) {
+    Throwable cause = Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
+        .filter(each -> each.getMessage() != null && !(each instanceof NoClassDefFoundError && each.getCause() != null))
+        .findFirst().orElse(failure);
+    return ErrorCode.INVALID_ARGUMENT.failure(
+        "the actors of " + pattern + " cannot be created: " + Failures.messageOf(cause), failure);
   }
 
   /** Begins the check of what the node starts with. When this completes, that code is either released or held. */
   public synchronized Future<Run> begin(SchemaHost host) {
+    Future<?> actorsExist = Future.all(List.copyOf(created.values())); // also if the caller ignores a deployment
+    created.clear();
     Run next = new Run(host);
     run = next;
     registry.setOtherCode((actors, call) -> isForOtherCode(next.remembered, actors, call));
@@ -168,11 +174,14 @@ public final class SchemaGate {
     Outline names = atStart != null ? atStart : names();
     Outline outline = whole && starters.size() <= 1 && !names.equals(Outline.EMPTY) ? names : null;
     if (options.getSchemaCheck() == SchemaCheck.OFF || taken.isEmpty() && outline == null) {
-      release(taken.keySet());
-      return Future.succeededFuture(next);
+      return actorsExist.map(all -> {
+        release(taken.keySet());
+        return next;
+      });
     }
     registry.setHeld(true);
-    return Future.all(List.copyOf(taken.values())).compose(described -> next.admission()).compose(admission -> {
+    Future<?> described = actorsExist.compose(all -> Future.all(List.copyOf(taken.values())));
+    return described.compose(all -> next.admission()).compose(admission -> {
       Map<String, ActorSchema> schemas = new TreeMap<>();
       taken.forEach((actors, schema) -> schemas.put(actors.pattern(), schema.result()));
       schemas.values().removeIf(Objects::isNull);
@@ -212,7 +221,7 @@ public final class SchemaGate {
 
     private Run(SchemaHost host) {
       this.host = host;
-      this.remembered = new RememberedSchemas(host, options.getSchemaCheck() == SchemaCheck.STRICT);
+      this.remembered = new RememberedSchemas(host);
     }
 
     /** Notes that the node is UP in its ring, and completes when the code that it has started with serves. */

@@ -6,18 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.ServiceActor;
-import io.borough.ValueDeclaration;
-import io.borough.ViewFunction;
 import io.borough.options.ActorOptions;
-import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
-import io.borough.options.Role;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.CapturedLog;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,18 +50,6 @@ class UncheckedUseTest {
 
       await(relay.ask(false).compose(first -> relay.ask(false)));
       assertThat(log.text()).containsOnlyOnce("A turn of relay calls echo by Borough.request");
-    }
-  }
-
-  @Test
-  void aClientSaysThatItsViewIsNotComparedWithTheSchemas() {
-    try (CapturedLog log = new CapturedLog()) {
-      Borough client = Borough.create(new BoroughOptions().setRole(Role.CLIENT).setBase(List.of("127.0.0.1:1")));
-      client.view("raw", 1, "order/*", (partition, entry) -> List.of()); // the client is never started
-      client.view("typed", 1, "order/*",
-          ViewFunction.ofValue(ValueDeclaration.of("total", Long.class, 0L), (partition, total) -> List.of()));
-
-      assertThat(log.text()).contains("The view typed is declared on a client").doesNotContain("The view raw");
     }
   }
 }

@@ -95,7 +95,7 @@ class HazardsTest {
     record New(List<Address> stops, Map<Object, Long> counts) {}
 
     assertThat(harming(Holder.VALUE, "{'city':'a','stops':[{}],'counts':{'7':1}}", Old.class, New.class))
-        .containsExactly(Evidence.NONE, Evidence.NONE);
+        .containsExactly(Evidence.SCHEMAS, Evidence.SCHEMAS);
   }
 
   enum State { HELD, PAID }
@@ -132,7 +132,7 @@ class HazardsTest {
     assertThat(SchemaComparison.ofActor("p", List.of(Declaring.valueOf(Quote.class), Declaring.valueOf(Both.class)),
         Declaring.valueOf(Amount.class))).extracting(Difference::kind).contains(Difference.Kind.MISREADS_STATE);
     assertThat(harming(Holder.RESULT, "{'cents':5}", Quote.class, Both.class, Amount.class))
-        .containsExactly(Evidence.NONE);
+        .containsExactly(Evidence.BYTES);
     assertThat(harming(Holder.RESULT, "{'cents':5,'amount':'5'}", Quote.class, Both.class, Amount.class)).isEmpty();
     assertThat(harming(Holder.RESULT, "{'cents':5}", Quote.class, Both.class, Confirmed.class)).isEmpty();
   }

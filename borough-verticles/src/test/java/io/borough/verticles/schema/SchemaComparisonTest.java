@@ -67,7 +67,7 @@ class SchemaComparisonTest {
 
   @Test
   void aRemovalAndALaterAdditionAreNoRenamingButTheRemovedNameKeepsItsType() {
-    assertThat(kinds(price, empty, renamed)).containsExactly(Kind.WARNING);
+    assertThat(kinds(price, empty, renamed)).containsExactly(Kind.NEEDS_VERSION);
     assertThat(kinds(price, empty, dated)).contains(Kind.MISREADS_STATE);
     assertThat(kinds(price, ActorSchema.EMPTY, renamed)).contains(Kind.MISREADS_STATE);
   }
@@ -78,7 +78,7 @@ class SchemaComparisonTest {
 
     assertThat(kinds(price, both, renamed)).contains(Kind.MISREADS_STATE);
     assertThat(kinds(price, both, Declaring.valueOf(Confirmed.class))).isEmpty();
-    assertThat(kinds(price, at(1, true, both), at(1, true, renamed))).containsExactly(Kind.WARNING);
+    assertThat(kinds(price, at(1, true, both), at(1, true, renamed))).containsExactly(Kind.NEEDS_VERSION);
     assertThat(kinds(price, both, renamed, at(1, false, renamed))).isEmpty();
   }
 

@@ -3,6 +3,7 @@ package io.borough.verticles.schema;
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.ChangeOptions;
@@ -11,16 +12,22 @@ import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.ServiceActor;
 import io.borough.Task;
+import io.borough.View;
 import io.borough.ViewFunction;
+import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.message.feed.FeedMessages.FeedScope;
 import io.borough.impl.schema.ActorSchema;
+import io.borough.info.ViewInfo;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;
+import io.borough.options.RequestOptions;
+import io.borough.options.Role;
 import io.borough.options.SchemaCheck;
 import io.borough.options.TaskOptions;
 import io.borough.options.Transport;
@@ -39,7 +46,9 @@ import io.borough.verticles.schema.Tills.RenamedAndNoted;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +75,7 @@ class SchemaGateTest {
   private final AtomicInteger unsafeCalls = new AtomicInteger();
   private final Function<Borough, Future<?>> first = priced("till/*");
   private final Function<Borough, Future<?>> noted =
-      Tills.storing("till/*", Noted.class, new Noted(5, "x"), new AtomicInteger());
+      Tills.storing("till/*", 1, Noted.class, new Noted(5, "x"), new AtomicInteger());
   private final Function<Borough, Future<?>> renamed = renamed("till/*");
   private final BoroughOptions options = new BoroughOptions().setTransport(Transport.SOCKETS).setShards(1)
       .setRequestTimeoutMs(Futures.PATIENCE.toMillis());
@@ -176,7 +185,7 @@ class SchemaGateTest {
     eventually(() -> remembered(node).size() > schemas);
 
     options.setSchemaCheck(SchemaCheck.REFUSE);
-    run(Tills.storing("till/*", RenamedAndNoted.class, new RenamedAndNoted(1, ""), unsafeCalls));
+    run(Tills.storing("till/*", 1, RenamedAndNoted.class, new RenamedAndNoted(1, ""), unsafeCalls));
     stop();
     Files.write(folder.resolve("node-0/schemas"), new byte[] {'1', '\n', -1, 0}); // so only the cluster knows
 
@@ -269,6 +278,46 @@ class SchemaGateTest {
   }
 
   @Test
+  void aViewThatAClientKeepsMakesNoRowOfAnEntryThatItWouldMisread() {
+    Borough node = run(first);
+    ask(node, "till/1");
+    letOthersJoin();
+    Borough client = Borough.create(new BoroughOptions().setRole(Role.CLIENT).setTransport(Transport.SOCKETS)
+        .setBase(options.getBase()));
+    nodes.put(1, client);
+    await(client.start());
+
+    View view = client.view("prices", 1, "till/*", ViewFunction.ofValue("price", Renamed.class,
+        (till, price) -> List.of(ViewRow.of(till, price.priceCents()))));
+    ViewInfo info = Awaitility.await().atMost(Futures.PATIENCE).ignoreExceptions()
+        .until(() -> await(view.info()), each -> each.failure() != null || each.state() == ViewInfo.State.CURRENT);
+    assertThat(info.failure()).extracting(ViewInfo.Failure::message).asString().contains("cents", "priceCents");
+
+    await(node.partition("till/1").put(Buffer.buffer(":price"), Buffer.buffer("{\"priceCents\":500}")));
+    await(view.awaitCurrent(Futures.PATIENCE));
+    assertThat(await(view.list(new ScanOptions())).rows().getFirst().valueAs(Long.class)).isEqualTo(500);
+  }
+
+  // The running node could store the flat form at any moment.
+  @Test
+  void aSearchThatFindsNothingExcusesNoMovedFieldBesideTheRunningCode() {
+    record Blank() {}
+    record Flat(long cents, Blank price) {}
+    record Nested(Price price) {}
+    run(Tills.storing("till/*", Flat.class, new Flat(1, null), new AtomicInteger()));
+    letOthersJoin();
+
+    assertThat(refusal(start(1, Tills.storing("till/*", 1, Nested.class, new Nested(null), unsafeCalls))))
+        .contains("price.cents", "migrateState", "Other nodes are running");
+  }
+
+  @Test
+  void aConfigurationWithTheStrictCheckIsToldToRemoveIt() {
+    assertThatThrownBy(() -> new BoroughOptions(JsonObject.of("schemaCheck", "STRICT")))
+        .hasMessageContainingAll("schemaCheck", "deleted", "Remove the option");
+  }
+
+  @Test
   void aFullDiskStopsOnlyAnUnsafeChange() {
     ask(run(first), "till/1");
     options.getStorage().setMinFreeBytes(1L << 40);
@@ -318,19 +367,81 @@ class SchemaGateTest {
   }
 
   @Test
-  void codeServesWhenItsSchemaCannotBeMadeOrStoredAndOffCreatesNoActor() {
-    AtomicInteger created = new AtomicInteger();
-    Function<Borough, Future<?>> failing = node -> node.deployActor("early", () -> {
-      throw new IllegalStateException("not set up at call " + created.incrementAndGet());
-    }, new ActorOptions());
-    options.setMaxValueBytes(32);
-    Borough node = run(both(first, failing));
-    assertThat(ask(node, "till/1")).isEqualTo("Price");
-    assertThat(remembered(node)).isEmpty();
+  void aFailedConstructorFailsTheDeploymentOrTheStartWithItsCause() {
+    Function<Borough, Future<?>> undeclarable = Tills.storing("list/*", List.class, List.of(), unsafeCalls);
+    for (SchemaCheck check : SchemaCheck.values()) {
+      options.setSchemaCheck(check);
+      assertThat(failure(start(0, both(first, undeclarable)))).hasMessageContainingAll("list/*", "cannot be declared");
+    }
+    assertThat(failure(start(0, node -> Future.succeededFuture(undeclarable.apply(node)))))
+        .as("a start that does not wait for the deployment").hasMessageContaining("cannot be declared");
 
-    options.setSchemaCheck(SchemaCheck.OFF);
-    assertThat(ask(run(both(renamed, failing)), "till/1")).isEqualTo("Renamed");
-    assertThat(created).hasValue(1);
+    Borough node = run(first);
+    assertThat(failure(node.deployActor("list/*", () -> {
+      throw new ExceptionInInitializerError(new IllegalStateException("not set up"));
+    }, new ActorOptions()))).hasMessageContainingAll("list/*", "not set up");
+    assertThat(failure(node.deployActor("list/*", () -> null, new ActorOptions()))).hasMessageContaining("null");
+    assertThat(failure(node.deployActor("list/*", Unreadable::new, new ActorOptions()))).hasMessageContaining("take");
+    await(priced("list/*").apply(node));
+    assertThat(ask(node, "list/1")).isEqualTo("Price");
+  }
+
+  interface Taking {
+    Future<Void> take(Runnable work);
+  }
+
+  static final class Unreadable extends ServiceActor implements Taking {
+    @Override
+    public Future<Void> take(Runnable work) {
+      return Future.succeededFuture();
+    }
+  }
+
+  @Test
+  void aNodeWithARefusedDeclarationDoesNotStartAndTheOthersGoOn() {
+    Borough founder = run(first);
+    letOthersJoin();
+
+    assertThat(failure(start(1, Tills.storing("till/*", List.class, List.of(), unsafeCalls))))
+        .hasMessageContaining("cannot be declared");
+    assertThat(ask(founder, "till/1")).isEqualTo("Price");
+  }
+
+  @Test
+  void aSchemaThatCannotBeRememberedIsRefused() {
+    options.setMaxValueBytes(32);
+
+    assertThat(refusal(start(0, first))).contains("till/*", "maxValueBytes");
+  }
+
+  @Test
+  void aNewStoredFieldNeedsAVersionWhichKeepsTheOlderCodeFromItsPartitions() {
+    ask(run(first), "till/old");
+    assertThat(refusal(start(0, Tills.storing("till/*", Noted.class, new Noted(5, "x"), unsafeCalls))))
+        .contains("the value price", "note", "setVersion(1)");
+
+    Borough node = run(noted);
+    List<String> partitions = List.of("till/old", "till/empty");
+    partitions.forEach(each -> ask(node, each));
+    Borough rolledBack = run(first);
+    for (String each : partitions) {
+      Awaitility.await().atMost(Futures.PATIENCE).untilAsserted(() -> assertThat(failure(rolledBack.request(each,
+          Payload.of(""), new RequestOptions().setTimeoutMs(300))).code()).isEqualTo(ErrorCode.NO_HANDLER));
+      assertThat(await(rolledBack.partition(each).get(Buffer.buffer(":price"))).toString()).contains("note");
+    }
+  }
+
+  // The previous release has accepted a new field without a version, as WARN does here.
+  @Test
+  void aFieldThatWasAddedWithoutAVersionBlocksNoLaterDeployment() {
+    int schemas = remembered(run(first)).size();
+    options.setSchemaCheck(SchemaCheck.WARN);
+    Borough node = run(Tills.storing("till/*", Noted.class, new Noted(5, "x"), unsafeCalls));
+    eventually(() -> remembered(node).size() > schemas);
+
+    options.setSchemaCheck(SchemaCheck.REFUSE);
+    record Wider(BigInteger cents, String note) {}
+    run(Tills.storing("till/*", Wider.class, new Wider(BigInteger.ONE, "x"), unsafeCalls));
   }
 
   @Test

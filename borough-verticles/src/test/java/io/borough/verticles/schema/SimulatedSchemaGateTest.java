@@ -73,7 +73,7 @@ class SimulatedSchemaGateTest {
     scenario.await(founder.start());
 
     stopAll();
-    foundersTills = Tills.storing("till/*", Noted.class, new Noted(5, "x"), new AtomicInteger());
+    foundersTills = Tills.storing("till/*", 1, Noted.class, new Noted(5, "x"), new AtomicInteger());
     Future<Void> changed = founder.start();
     scenario.until(() -> scenario.await(founder.call(node -> Future.succeededFuture(node.ring().succeeded()))));
     cluster.runFor(Duration.ofSeconds(5));

@@ -3,6 +3,7 @@ package io.borough.verticles.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -20,14 +21,17 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.borough.PartitionActor;
 import io.borough.codec.Codec;
 import io.borough.impl.schema.ActorSchema;
+import io.borough.impl.schema.ActorSchemas;
 import io.borough.impl.schema.Difference;
 import io.borough.impl.schema.Difference.Kind;
 import io.borough.impl.schema.Shape;
+import io.borough.options.ActorOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
@@ -79,6 +83,47 @@ class StoredShapesTest {
     assertThat(passes(new More(5, "a"), new Price(5))).contains("note is gone");
     assertThat(passes(new More(5, "a"), new Replaced(5, null))).doesNotContain("note");
     assertThat(refused(new Price(5), new Required(5, null))).contains("required");
+  }
+
+  enum Lenient { @JsonEnumDefaultValue HELD, PAID }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type", defaultImpl = Card.class)
+  @JsonSubTypes(@JsonSubTypes.Type(value = Card.class, name = "card"))
+  interface OnlyCards {}
+
+  @Test
+  void whatOlderCodeWouldLoseNeedsAHigherVersion() {
+    record More(long cents, long points) {}
+    record Aliased(@JsonAlias("cents") long priceCents) {}
+    record Deep(Map<String, List<Optional<Price>>> all) {}
+    record Deeper(Map<String, List<Optional<More>>> all) {}
+    record Unique(Set<Long> all) {}
+    record Listed(List<Long> all) {}
+    record Boxed(Long cents) {}
+    record Fraction(BigDecimal cents) {}
+    @JsonIgnoreProperties("points")
+    record Confirmed(long cents) {}
+    record Wider(BigInteger cents) {}
+
+    for (List<Class<?>> change : List.<List<Class<?>>>of(List.of(Price.class, More.class),
+        List.of(More.class, Price.class), List.of(Price.class, Aliased.class), List.of(Deep.class, Deeper.class),
+        List.of(Unique.class, Listed.class), List.of(Price.class, Boxed.class), List.of(Price.class, Fraction.class),
+        List.of(Float.class, Double.class), List.of(Price.class, JsonObject.class), List.of(Price.class, Payment.class),
+        List.of(OnlyCards.class, Payment.class), List.of(Fewer.class, Lenient.class))) {
+      assertThat(verdicts(change.get(0), change.get(1), 0)).as("%s", change).contains("NEEDS_VERSION");
+      assertThat(verdicts(change.get(0), change.get(1), 1)).as("%s", change).isEmpty();
+    }
+    assertThat(verdicts(More.class, Confirmed.class, 0)).isEmpty();
+    assertThat(verdicts(Price.class, Wider.class, 0)).isEmpty();
+    assertThat(verdicts(Fewer.class, State.class, 0)).as("older code fails to read it").containsOnly("WARNING");
+  }
+
+  /** Returns the kinds of the differences of a table whose rows get another type. */
+  private static List<String> verdicts(Class<?> before, Class<?> after, int version) {
+    ActorSchema now = ActorSchemas.of(new Declaring().table("t", Long.class, after),
+        new ActorOptions().setVersion(version));
+    return SchemaComparison.ofActor("p", List.of(new Declaring().table("t", Long.class, before).schema()), now)
+        .stream().map(each -> each.kind().name()).toList();
   }
 
   @Test
@@ -203,7 +248,7 @@ class StoredShapesTest {
   @JsonSubTypes({@JsonSubTypes.Type(value = Card.class, name = "card"), @JsonSubTypes.Type(Cash.class)})
   interface Payment {}
 
-  record Card(long cents) implements Payment {}
+  record Card(long cents) implements Payment, OnlyCards {}
 
   record Cash(Payment change) implements Payment {}
 
@@ -317,7 +362,7 @@ class StoredShapesTest {
     return (Class<T>) value.getClass();
   }
 
-  /** Asserts that the codecs and the comparison both find a change safe, or both unsafe. Returns the differences. */
+  /** Asserts that the codecs and the comparison agree on whether old data is read. Returns the differences. */
   private static <A, B> String check(boolean safe, Codec<A> writer, A written, Codec<B> reader, B meant) {
     Buffer bytes = writer.encode(written);
     B read;
@@ -330,7 +375,8 @@ class StoredShapesTest {
     ActorSchema now = new Declaring().value("v", reader).schema();
     assertThat(SchemaComparison.ofActor("p/*", List.of(now), now)).isEmpty();
     List<Difference> found = SchemaComparison.ofActor("p/*", List.of(new Declaring().value("v", writer).schema()), now);
-    assertThat(found.stream().allMatch(each -> each.kind() == Kind.WARNING)).as("%s: %s", now, found).isEqualTo(safe);
+    assertThat(found.stream().allMatch(each -> each.kind() == Kind.WARNING || each.kind() == Kind.NEEDS_VERSION))
+        .as("%s: %s", now, found).isEqualTo(safe);
     return found.stream().map(Difference::toString).collect(Collectors.joining("\n"));
   }
 }

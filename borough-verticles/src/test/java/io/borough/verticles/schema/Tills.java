@@ -43,6 +43,11 @@ public final class Tills {
 
   /** Returns a version that stores a value, and counts its turns. */
   public static <T> Function<Borough, Future<?>> storing(String pattern, Class<T> type, T stored, AtomicInteger turns) {
+    return storing(pattern, 0, type, stored, turns);
+  }
+
+  static <T> Function<Borough, Future<?>> storing(String pattern, int version, Class<T> type, T stored,
+      AtomicInteger turns) {
     return node -> node.deployActor(pattern, () -> new PartitionActor() {
       private final Value<T> price = declareValue("price", type, null);
 
@@ -57,7 +62,7 @@ public final class Tills {
       public Future<Void> timer(Turn turn, Timer timer) {
         return turn(turn).mapEmpty();
       }
-    }, new ActorOptions());
+    }, new ActorOptions().setVersion(version));
   }
 
   /** Returns a version whose turns start a task that never ends, and which counts the attempts. */

@@ -153,7 +153,7 @@ class ChangedTypesTest {
     WorkflowFailure finding = Workflows.check(borough, "order/", quoting(Third.Prices.class)).await().causes()
         .get("order/1");
     assertThat(finding.reason() + finding.message()).contains("CHANGED_RESULT", "priceCents");
-    assertThat(cluster.takeFindings()).singleElement().asString().contains("priceCents");
+    assertThat(Workflows.check(borough, "order/", quoting(Third.Prices.class)).await().blocked()).isOne();
     assertThatThrownBy(() -> roll(Third.Prices.class, Future::succeededFuture))
         .hasMessageContainingAll("the result of the task Prices.quote", "priceCents", "the step quote", "order/1");
 
@@ -165,13 +165,11 @@ class ChangedTypesTest {
   }
 
   @Test
-  void aFieldThatGoesAfterAnUnrelatedOneHasComeIsOnlyReported() {
+  void aFieldThatGoesAfterAnUnrelatedOneHasComeIsRefusedUntilThatIsConfirmed() {
     Order order = waitThroughTwoReleases();
 
-    roll(Unrelated.Prices.class, Future::succeededFuture);
-    assertThat(String.join("\n", cluster.takeFindings()))
-        .contains("@JsonIgnoreProperties(\"cents\")", "points", "order/1");
-
+    assertThatThrownBy(() -> roll(Unrelated.Prices.class, Future::succeededFuture))
+        .hasMessageContainingAll("@JsonIgnoreProperties(\"cents\")", "points", "order/1");
     roll(Confirmed.Prices.class, Future::succeededFuture);
     assertThat(resultOf(order)).isEqualTo("Confirmed[item=tea, points=0]");
   }
@@ -241,11 +239,12 @@ class ChangedTypesTest {
     cluster.roll(node -> Future.all(node.deployService("part", FirstPart.class, One::new, new ActorOptions()),
         deploy(node, waitingAfter(flow -> flow.child("quote", FirstPart.class, "part", "tea")))));
     start("order/1");
-    cluster.roll(node -> Future.all(node.deployService("part", SecondPart.class, Two::new, new ActorOptions()),
+    cluster.roll(node -> Future.all(node.deployService("part", SecondPart.class, Two::new,
+        new ActorOptions().setVersion(1)),
         deploy(node, waitingAfter(flow -> flow.child("quote", SecondPart.class, "part", "tea")))));
 
     assertThatThrownBy(() -> cluster.roll(node -> Future.all(
-        node.deployService("part", ThirdPart.class, Three::new, new ActorOptions().setVersion(1)),
+        node.deployService("part", ThirdPart.class, Three::new, new ActorOptions().setVersion(2)),
         deploy(node, waitingAfter(flow -> flow.child("quote", ThirdPart.class, "part", "tea"))))))
         .hasMessageContainingAll("priceCents", "the step quote", "order/1");
   }

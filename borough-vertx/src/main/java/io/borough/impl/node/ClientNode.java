@@ -23,7 +23,6 @@ import io.borough.impl.error.Failures;
 import io.borough.impl.log.EscapingLog;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.security.NodeCertificates;
-import io.borough.impl.service.ActorCalls;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
@@ -34,6 +33,7 @@ import io.borough.impl.transport.bus.OverHazelcast;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.impl.transport.socket.SocketConfig;
+import io.borough.impl.view.ClientViews;
 import io.borough.info.Health;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
@@ -305,12 +305,7 @@ public final class ClientNode extends AbstractNode {
 
   @Override
   public View view(String name, int version, String partitions, ViewFunction function) {
-    View view = super.view(name, version, partitions, function);
-    if (ActorCalls.declarationOf(function) != null) {
-      LOG.warn("The view " + name + " is declared on a client, which has no schemas: it reads a renamed field of an"
-          + " entry that is not migrated as null or 0. Declare the view on data nodes alone to have that checked");
-    }
-    return view;
+    return super.view(name, version, partitions, ClientViews.checked(function));
   }
 
   @Override

@@ -33,6 +33,13 @@ public final class DeletedOptions {
         .map(deleted -> "this option was deleted, because " + deleted.behaviour() + ". Remove it");
   }
 
+  /** Returns what to do about a value of an option, if it is a deleted one. */
+  public static Optional<String> stepOfValue(String name, String value) {
+    return name.equals("schemaCheck") && letters(value).equals("strict")
+        ? Optional.of("this value was deleted, because the default refuses all that it refused. Remove the option")
+        : Optional.empty();
+  }
+
   private static String letters(String name) {
     return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
   }

@@ -358,20 +358,15 @@ public final class DescribedCall<R> {
   }
 
   /**
-   * Looks for a field of a stored result that seems to have been renamed or moved since. Such a field is also logged
-   * once, and fails a test in the strict mode.
+   * Looks for a field of a stored result that seems to have been renamed or moved since.
    *
    * @param json as for {@link #readResult}
    * @return a sentence on the field that {@link #readResult} loses, or null
    */
   public String checkResult(Buffer json) {
     String loss = recorded.ignoresResult() || result == Void.class ? null : LostFields.in(json, result);
-    if (loss == null) {
-      return null;
-    }
-    String warning = "a stored result of " + recorded.service().type().getSimpleName() + "." + method + ": " + loss;
-    ValueWarnings.report(warning);
-    return warning;
+    return loss == null ? null
+        : "a stored result of " + recorded.service().type().getSimpleName() + "." + method + ": " + loss;
   }
 
   /**

@@ -23,7 +23,6 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,7 +42,7 @@ public final class ActorSchemas {
 
   /** Creates one actor and returns its schema. Throws what the supplier throws. */
   public static ActorSchema of(Supplier<? extends PartitionActor> actors, DeploymentOptions options) {
-    return of(Objects.requireNonNull(actors.get(), "the supplier of actors has returned null"), options);
+    return of(ActorCalls.deployable(actors.get()), options);
   }
 
   /** Returns the schema of an actor as the application's supplier has made it, and ends its declarations. */

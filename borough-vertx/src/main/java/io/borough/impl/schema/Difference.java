@@ -21,6 +21,8 @@ public record Difference(Kind kind, String pattern, String name, String place, S
     MISREADS_STATE,
     /** Calls between old and new code would be misread without a failure, whether they are pending or live. */
     MISREADS_CALLS,
+    /** Older code of the same version would lose or misread what the new code stores. */
+    NEEDS_VERSION,
     /** An alias would misread some data. A cluster looks for that data, since this is also a {@link Hazard}. */
     MERGES,
     /** Timers, messages or tasks of that name could not run, if there are any. */

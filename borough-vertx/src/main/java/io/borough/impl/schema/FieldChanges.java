@@ -84,7 +84,7 @@ final class FieldChanges {
     }
 
     /** Returns whether more than the coincidence of a removal and an addition speaks for this move. */
-    boolean isEvident() {
+    private boolean isEvident() {
       if (isRenaming()) {
         return isAlike() || losesAll;
       }

@@ -30,14 +30,10 @@ public record Hazard(String pattern, Holder holder, String name, Evidence eviden
 
   /** What shows the harm. */
   public enum Evidence {
-    /** The code itself reads two names as one, so only a complete search lets the change pass. */
-    ALIAS,
-    /** The schemas show that ordinary data is misread, if there is any. */
+    /** The schemas show that ordinary data is misread, if there is any, or they do not say what was meant. */
     SCHEMAS,
     /** Only stored bytes can show it. */
-    BYTES,
-    /** Nothing: the change may be meant, so it never refuses a deployment. */
-    NONE
+    BYTES
   }
 
   /** Returns whether declared state holds the bytes. */
@@ -53,7 +49,7 @@ public record Hazard(String pattern, Holder holder, String name, Evidence eviden
 
   /** Returns the verdict of a check that has no data, and assumes that there is some. */
   public Difference withoutData() {
-    Kind kind = evidence == Evidence.BYTES || evidence == Evidence.NONE ? Kind.WARNING
+    Kind kind = evidence == Evidence.BYTES ? Kind.WARNING
         : isOfState() ? Kind.MISREADS_STATE : Kind.MISREADS_CALLS;
     return new Difference(kind, pattern, isOfState() ? null : name, place, problem, remedy);
   }

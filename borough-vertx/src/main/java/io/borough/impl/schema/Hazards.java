@@ -102,15 +102,15 @@ public final class Hazards {
   private void compareValue(String key, String place, Change change, Codec<?> codec) {
     for (FieldChanges.Move each : moves(Holder.VALUE, change)) {
       if (!each.isRenaming()) { // the comparison of the schemas has judged those
-        add(Holder.VALUE, key, each.isEvident() ? Evidence.SCHEMAS : Evidence.NONE, place, each.problem(),
+        add(Holder.VALUE, key, Evidence.SCHEMAS, place, each.problem(),
             each.remedy("") + OR_MIGRATE, value -> each.harms(value, codec));
       }
     }
     addMerges(Holder.VALUE, key, place, change, value -> value, codec);
     if (change.written().isStructured()) {
-      FieldChanges.retypedKeys(change.accepted(), change.read()).forEach(each -> add(Holder.VALUE, key, Evidence.NONE,
-          place + each.text() + "[key]", "the type has changed, so a stored key may not equal the key that the code"
-              + " looks up", "Keep the type" + OR_MIGRATE, each::isSetIn));
+      FieldChanges.retypedKeys(change.accepted(), change.read()).forEach(each -> add(Holder.VALUE, key,
+          Evidence.SCHEMAS, place + each.text() + "[key]", "the type has changed, so a stored key may not equal the"
+              + " key that the code looks up", "Keep the type" + OR_MIGRATE, each::isSetIn));
     }
   }
 
@@ -148,7 +148,7 @@ public final class Hazards {
   private void compareArgument(String name, String method, int index, int count, Change change) {
     String place = "argument " + (index + 1) + " of " + method;
     for (FieldChanges.Move each : moves(Holder.ARGUMENTS, change)) {
-      add(Holder.ARGUMENTS, name, each.isEvident() ? Evidence.SCHEMAS : Evidence.NONE, place, each.problem(),
+      add(Holder.ARGUMENTS, name, Evidence.SCHEMAS, place, each.problem(),
           each.remedy(" while older timers, messages or tasks are stored"),
           body -> each.harms(StoredJson.argumentOf(body, index, count), null));
     }
@@ -158,7 +158,7 @@ public final class Hazards {
   /** A step does not store which overload it has called, so its result is unreadable if none could return it. */
   private void compareResult(String name, String place, Change change) {
     for (FieldChanges.Move each : moves(Holder.RESULT, change)) {
-      add(Holder.RESULT, name, each.isEvident() ? Evidence.BYTES : Evidence.NONE, place, each.problem(),
+      add(Holder.RESULT, name, Evidence.BYTES, place, each.problem(),
           each.remedy(UNTIL_RUNS_END), result -> each.harms(result, null));
     }
     addMerges(Holder.RESULT, name, place, change, result -> result, null);
@@ -176,7 +176,7 @@ public final class Hazards {
       Codec<?> codec) {
     String otherRemedy = holder == Holder.VALUE ? OR_MIGRATE : "";
     for (Finding each : findings(change, Effect.MERGED)) {
-      add(holder, name, Evidence.ALIAS, place + at(each), each.problem(), each.remedy() + otherRemedy,
+      add(holder, name, Evidence.SCHEMAS, place + at(each), each.problem(), each.remedy() + otherRemedy,
           bytes -> each.lostField() != null ? FieldChanges.concerns(change.written(), each, json.apply(bytes))
               : !new StoredJson(now, change.read().shape(), json.apply(bytes)).losses(List.of()).isEmpty()
                   || codec != null && OldForms.rewritten(codec, bytes.copy()) == null);

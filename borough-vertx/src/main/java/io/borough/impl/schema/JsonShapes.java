@@ -246,7 +246,8 @@ final class JsonShapes {
       Map<String, String> successors = new TreeMap<>();
       Stream.of(aliases).filter(Objects::nonNull).flatMap(Stream::of).filter(alias -> isRead(alias, type))
           .forEach(alias -> successors.put(alias, storedName(mapper.convertValue(alias, type), byIndex)));
-      return new Constants(names, successors.keySet(), successors);
+      return new Constants(names, successors.keySet(), successors,
+          annotations.findDefaultEnumValue(classOf(type), constants) != null || isRead("no such constant", type));
     });
   }
 

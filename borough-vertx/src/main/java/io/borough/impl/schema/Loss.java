@@ -29,11 +29,6 @@ public record Loss(String name, List<String> heirs, boolean merged) {
         && heirs.stream().anyMatch(heir -> StoredJson.valuesOf(made, heir) > StoredJson.valuesOf(read, heir));
   }
 
-  /** Returns whether the names show the loss. Otherwise a field may have gone when an unrelated one came. */
-  public boolean isEvident() {
-    return merged || heirs.stream().anyMatch(heir -> Renaming.areAlike(name, heir));
-  }
-
   /** Returns a sentence without its full stop. It advises an alias, since other data may have the new name already. */
   public String remedy() {
     return merged ? "Remove the alias" : "Mark a renamed field @JsonAlias(\"" + name

@@ -3,7 +3,6 @@ package io.borough.impl.schema;
 import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.codec.Codec;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.error.Failures;
 import io.borough.impl.schema.WaivedChanges.Rewrite;
@@ -19,12 +18,11 @@ import java.util.function.Function;
  */
 public final class OldForms {
   /** Of code that no change concerns. */
-  public static final OldForms NONE = new OldForms(List.of(), ActorSchema.EMPTY, List.of(), false);
+  public static final OldForms NONE = new OldForms(List.of(), ActorSchema.EMPTY, List.of());
 
   private final ActorSchema now;
   private final WaivedChanges changes;
   private final List<DeclaredState> changed;
-  private final boolean refusesGuesses;
 
   /**
    * Compares schemas, which does not belong on an event loop.
@@ -32,9 +30,8 @@ public final class OldForms {
    * @param history in the order of their deployments
    * @param state the declarations of the deployment's schema
    */
-  public OldForms(List<ActorSchema> history, ActorSchema now, List<DeclaredState> state, boolean refusesGuesses) {
+  public OldForms(List<ActorSchema> history, ActorSchema now, List<DeclaredState> state) {
     this.now = now;
-    this.refusesGuesses = refusesGuesses;
     this.changes = new WaivedChanges(history, now, state);
     this.changed = state.stream().filter(each -> changes.concerns(WaivedChanges.keyOf(each))).toList();
   }
@@ -55,28 +52,6 @@ public final class OldForms {
     return changes.rewrites(origin);
   }
 
-  /** Returns whether a loss fails a migration or a view. Otherwise this method warns of it. */
-  public boolean refuses(Loss loss, String place) {
-    return refuses(isEvident(loss), place + ": " + loss + ". " + loss.remedy() + ".");
-  }
-
-  /** Returns whether a rewrite that was left out fails a migration. Otherwise this method warns of it. */
-  public boolean refuses(Rewrite missed) {
-    return refuses(missed.isEvident(), missed.problem() + ". Convert or delete it in migrateState.");
-  }
-
-  private boolean refuses(boolean isEvident, String warning) {
-    if (isEvident || refusesGuesses) {
-      return true;
-    }
-    ValueWarnings.report(warning);
-    return false;
-  }
-
-  private boolean isEvident(Loss loss) {
-    return loss.isEvident() || changes.wasAlias(loss.name());
-  }
-
   /** Returns why an entry of a {@link #changed} value or table cannot be served, with the remedy; or null. */
   public String problemOf(DeclaredState state, Entry entry) {
     Buffer key = entry.key().getBuffer(state.storedKey().length(), entry.key().length());
@@ -88,7 +63,6 @@ public final class OldForms {
       state.values().decode(entry.value().copy());
       problem = lossesOf(state, entry.value()).stream()
           .filter(loss -> !readsItself(state.values(), entry.value(), jsonOf(state, entry.value()), loss))
-          .filter(loss -> refuses(loss, state.toString()))
           .map(loss -> loss + ". " + loss.remedy() + ". Or convert it in migrateState").findFirst().orElse(null);
     } catch (RuntimeException e) { // also anything that a user's codec throws
       problem = "it cannot be decoded: " + Failures.messageOf(e) + ". Convert it in migrateState";
@@ -127,7 +101,7 @@ public final class OldForms {
           return read != null && !each.harms().test(new Entry(entry.key(), read, entry.revision()));
         })
         .map(each -> new Rewrite(each.key(), List.of(), each.problem() + ", and a migration has read it in the new"
-            + " type", false, null)).toList();
+            + " type", null)).toList();
   }
 
   /** Returns what any codec loses of a value. */
@@ -139,7 +113,7 @@ public final class OldForms {
 
   /**
    * Returns a loss of an entry that changes a function's result, or null. The function misreads the entry if it ignores
-   * the lost value, and heeds that value under the name of its heirs. A guess that would only be logged is not tried.
+   * the lost value, and heeds that value under the name of its heirs.
    *
    * @param result of the function for the entry's value
    */
@@ -147,13 +121,9 @@ public final class OldForms {
     for (DeclaredState state : changed) {
       if (rangeOf(state).contains(entry.key())) {
         for (Loss loss : lossesOf(state, entry.value())) {
-          if (!ValueWarnings.isWatched() && !refuses(loss, state + ", which a view may misread")) {
-            continue;
-          }
           R without = tryOn(jsonOf(state, entry.value()).change(loss, false), function);
           R moved = tryOn(jsonOf(state, entry.value()).change(loss, true), function);
-          if (Objects.equals(result, without) && moved != null && !moved.equals(result)
-              && refuses(loss, state + ", which a view misreads")) {
+          if (Objects.equals(result, without) && moved != null && !moved.equals(result)) {
             return loss;
           }
         }

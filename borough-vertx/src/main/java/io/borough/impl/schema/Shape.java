@@ -49,11 +49,13 @@ public sealed interface Shape {
    * An enum, by the stored names of its constants, and the further names that are read.
    *
    * @param successors the constant that reads each alias. Only running code knows them: they are not stored or compared
+   * @param hasDefault whether an unknown name is read as one of the constants; likewise known only to running code
    */
-  record Constants(Set<String> names, Set<String> aliases, Map<String, String> successors) implements Shape {
+  record Constants(Set<String> names, Set<String> aliases, Map<String, String> successors,
+      boolean hasDefault) implements Shape {
     /** Creates the shape of an enum whose code is not at hand, or has no aliases. */
     public Constants(Set<String> names, Set<String> aliases) {
-      this(names, aliases, Map.of());
+      this(names, aliases, Map.of(), false);
     }
 
     @Override

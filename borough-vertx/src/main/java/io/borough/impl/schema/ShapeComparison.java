@@ -29,8 +29,10 @@ public final class ShapeComparison {
     MERGED,
     /** Old data may fail to be read. */
     UNREADABLE,
-    /** Old data is read, and older code drops or refuses a part of new data. */
+    /** Old data is read, and older code may refuse new data. */
     EXTENDED,
+    /** Old data is read, and older code reads new data without a failure, but loses a part of it. */
+    LOSSY,
     /** Old data is read, and older code misses a part of new data. */
     REDUCED,
     /** A field is gone, and its class says so. */
@@ -92,7 +94,12 @@ public final class ShapeComparison {
     }
     Shape was = older.resolve(written);
     Shape now = newer.resolve(read);
-    if (was instanceof Simple && was.equals(now) || takesAsItIs(now, was)) {
+    if (was instanceof Simple && was.equals(now)) {
+      return;
+    } else if (takesAsItIs(now, was)) {
+      if (was instanceof Fields) {
+        addLossy(path, change(was, now) + ", and older code drops the fields that it lacks");
+      }
       return;
     }
     if (was.equals(Shape.CUSTOM) || now.equals(Shape.CUSTOM) || takesAsItIs(was, now)) {
@@ -109,6 +116,7 @@ public final class ShapeComparison {
     } else if (was instanceof Fields && now instanceof Cases after
         && after.discriminator().startsWith(Cases.INNER_FIELD) && after.cases().containsKey(Cases.UNMARKED)) {
       compare(written, after.cases().get(Cases.UNMARKED), path);
+      addLossy(path, "older code reads each of the new subtypes as the former type");
     } else if (was instanceof MapOf before && now instanceof MapOf after) {
       compare(before.keys(), after.keys(), path + "[key]");
       merged(before.keys(), after.keys()).forEach(name -> add(Effect.MERGED, path + "[key]", "the constant " + name
@@ -120,10 +128,14 @@ public final class ShapeComparison {
       if (is(now, Container.SET)) {
         merged(before.item(), after.item()).forEach(name -> add(Effect.UNKNOWN, path, "the constant " + name
             + " is read as another one, so a set that has both shrinks", "Keep both constants if its size counts"));
+      } else if (is(was, Container.SET)) {
+        addLossy(path, change(was, now) + ", and older code drops its order and its repeated items");
       }
     } else if (was instanceof Simple before && now instanceof Simple after && widens(before, after)) {
       if (!ordered && PRIMITIVES.containsKey(before.name()) && PRIMITIVES.containsValue(after.name())) {
         add(Effect.UNKNOWN, path, change(was, now) + ", which has no null", "Keep the type if a value may be null");
+      } else if (!ordered && losesPartOf(before.name(), after.name())) {
+        addLossy(path, change(was, now) + ", and older code rounds such a value, or reads null as 0");
       }
     } else if (!(was instanceof Constants constants && !isByIndex(constants) && now.equals(new Simple("String")))) {
       add(Effect.UNREADABLE, path, isReinterpreted(was, now), change(was, now), "Keep the type");
@@ -142,6 +154,14 @@ public final class ShapeComparison {
     return was instanceof Constants constants ? isByIndex(constants)
         : (isNumber(from) || from.contains(" as ")) && (now instanceof Simple || now instanceof Constants)
             && !isNumber(to) && !to.equals("String") && !to.equals("Date");
+  }
+
+  /** Returns whether a type reads values of a wider one as others. It fails for a whole number that is too large. */
+  private static boolean losesPartOf(String narrow, String wide) {
+    String to = PRIMITIVES.getOrDefault(wide, wide);
+    boolean gainsDigits = !to.equals(PRIMITIVES.getOrDefault(narrow, narrow)) && !narrow.equals("BigDecimal")
+        && List.of("double", "BigDecimal", "Number").contains(to);
+    return gainsDigits || isPrimitive(narrow) && PRIMITIVES.containsKey(wide);
   }
 
   private static boolean isWhole(String type) {
@@ -237,7 +257,7 @@ public final class ShapeComparison {
       if (now.required().contains(name)) {
         add(Effect.UNREADABLE, path, "the new field " + name + " is required", "Make it optional");
       } else if (findings.stream().noneMatch(each -> each.effect() == Effect.RENAMED && each.path().equals(path))) {
-        add(Effect.EXTENDED, path, "older code drops the new field " + name, ALL_NODES_FIRST);
+        addLossy(path, "older code drops the new field " + name);
       }
     }
   }
@@ -252,8 +272,8 @@ public final class ShapeComparison {
         add(Effect.UNREADABLE, path, isByIndex(was) && hasMoved(name, now), "the constant " + name + " is gone",
             ordered ? "Keep it under that name" : "Keep it, mark a renamed constant " + annotation("JsonProperty", name)
                 + ", or mark its successor " + annotation("JsonAlias", name)));
-    now.names().stream().filter(name -> !reads(was, name)).forEach(name ->
-        add(Effect.EXTENDED, path, "older code cannot read the new constant " + name, ALL_NODES_FIRST));
+    now.names().stream().filter(name -> !reads(was, name))
+        .forEach(name -> addChoice(path, "constant " + name, now.hasDefault()));
   }
 
   /** Returns whether a constant that was stored by its index has another one. */
@@ -277,6 +297,7 @@ public final class ShapeComparison {
     for (int i = 0; i < count; i++) {
       compare(was.components().get(i), now.components().get(i), path + "." + was.names().get(i));
     }
+    now.names().stream().skip(count).forEach(name -> addLossy(path, "older code drops the new component " + name));
   }
 
   private void compareCases(Cases was, Cases now, String path) {
@@ -290,7 +311,20 @@ public final class ShapeComparison {
       }
     });
     now.cases().keySet().stream().filter(name -> !was.cases().containsKey(name) && !name.equals(Cases.UNMARKED))
-        .forEach(name -> add(Effect.EXTENDED, path, "older code cannot read the new subtype " + name, ALL_NODES_FIRST));
+        .forEach(name -> addChoice(path, "subtype " + name, was.cases().containsKey(Cases.UNMARKED)));
+  }
+
+  /** Adds a new constant or subtype. Older code fails to read it, and so loses nothing, unless it has a default. */
+  private void addChoice(String path, String choice, boolean hasDefault) {
+    if (hasDefault) {
+      addLossy(path, "older code reads the new " + choice + " as its default");
+    } else {
+      add(Effect.EXTENDED, path, "older code cannot read the new " + choice, ALL_NODES_FIRST);
+    }
+  }
+
+  private void addLossy(String path, String problem) {
+    add(Effect.LOSSY, path, problem, ALL_NODES_FIRST);
   }
 
   private void add(Effect effect, String path, String problem, String remedy) {

@@ -25,7 +25,6 @@ public final class WaivedChanges {
   private final ActorSchema now;
   private final Set<String> concerned = new HashSet<>();
   private final Set<Renaming> renamings = new LinkedHashSet<>();
-  private final Set<String> formerAliases = new HashSet<>();
   private final NavigableMap<Integer, List<Rewrite>> rewrites = new TreeMap<>();
 
   /**
@@ -34,10 +33,9 @@ public final class WaivedChanges {
    * @param key of the value, or the prefix of the table
    * @param heirs the new values or tables that would begin empty, if this one is gone
    * @param problem with its place
-   * @param isEvident false if the change is only a guess
    * @param harms tests an entry that no migration has touched; null if the change harms each one
    */
-  public record Rewrite(String key, List<String> heirs, String problem, boolean isEvident, Predicate<Entry> harms) {
+  public record Rewrite(String key, List<String> heirs, String problem, Predicate<Entry> harms) {
     boolean isOf(Buffer entryKey) {
       return isTable(key) ? entryKey.toString().startsWith(key) : entryKey.toString().equals(key);
     }
@@ -72,11 +70,6 @@ public final class WaivedChanges {
     return concerned.contains(key);
   }
 
-  /** Returns whether earlier code has said itself that a name is that of a renamed field. */
-  boolean wasAlias(String name) {
-    return formerAliases.contains(name);
-  }
-
   Set<Renaming> renamings() {
     return renamings;
   }
@@ -98,9 +91,6 @@ public final class WaivedChanges {
           concerned.add(key);
           if (!each.heirs().isEmpty()) {
             renamings.add(new Renaming(each.lostField(), each.heirs()));
-            if (each.effect() == Effect.UNREADABLE) {
-              formerAliases.add(each.lostField());
-            }
           }
         }));
   }
@@ -131,19 +121,18 @@ public final class WaivedChanges {
       List<String> heirs = stateOf(now).containsKey(key) ? List.of() : heirsOf(key, was);
       if (!heirs.isEmpty()) {
         found.add(new Rewrite(key, heirs, describe(key) + ": it is gone, and "
-            + String.join(" and ", heirs.stream().map(WaivedChanges::describe).toList()) + " would begin empty",
-            heirs.stream().anyMatch(heir -> Renaming.areAlike(nameOf(key), nameOf(heir))), null));
+            + String.join(" and ", heirs.stream().map(WaivedChanges::describe).toList()) + " would begin empty", null));
       }
     }
     ActorSchema accepted = history.stream().filter(each -> was.version() <= each.version()
         && !isMigrated(history, was, each)).reduce(was, (earlier, later) -> later);
     Hazards.ofState(was, accepted, now, state).forEach(each -> found.add(new Rewrite(each.name(), List.of(),
-        each.place() + ": " + each.problem(), each.evidence() != Hazard.Evidence.NONE, each::harms)));
+        each.place() + ": " + each.problem(), each::harms)));
     return found;
   }
 
   private static Rewrite rewriteOf(String key, String place, Finding change) {
-    return new Rewrite(key, List.of(), place + change.path() + ": " + change.problem(), true, null);
+    return new Rewrite(key, List.of(), place + change.path() + ": " + change.problem(), null);
   }
 
   /** Returns the declarations that came when one went, and have a similar name or could read its entries. */

@@ -45,7 +45,7 @@ public interface ActorAccess {
 
   boolean serves(ServiceActor actor, String method);
 
-  void checkInternalMarks(ServiceActor actor);
+  void checkService(ServiceActor actor);
 
   <T> Future<T> call(PartitionActor actor, ReadTurn turn, Function<PartitionActor, Future<T>> method);
 

@@ -23,6 +23,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -145,15 +146,17 @@ public final class ActorCalls {
   }
 
   /**
-   * Checks that no method of an actor's class seems {@link Internal} while requests can call it.
+   * Returns the first actor of a deployment, if calls can reach it: the types of its service can be read, and no method
+   * seems {@link Internal} while requests can call it.
    *
-   * @param actor any actor, or null
+   * @param actor what the application's supplier has returned
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} with the method
    */
-  public static void checkInternalMarks(PartitionActor actor) {
-    if (actor instanceof ServiceActor service) {
-      ACCESS.checkInternalMarks(service);
+  public static PartitionActor deployable(PartitionActor actor) {
+    if (Objects.requireNonNull(actor, "the supplier of actors has returned null") instanceof ServiceActor service) {
+      ACCESS.checkService(service);
     }
+    return actor;
   }
 
   /**

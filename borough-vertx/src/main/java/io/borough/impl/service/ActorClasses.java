@@ -99,9 +99,11 @@ public final class ActorClasses {
     return served;
   }
 
-  /** Returns whether a method of an actor's class is marked {@link Internal}. */
-  public static boolean hasInternal(Class<?> actor) {
-    return !INTERNAL_IN_CLASS.get(actor).isEmpty();
+  /** Returns whether a class of actors implements an interface that may be meant as its service. */
+  public static boolean hasInterfaces(Class<? extends ServiceActor> actor) {
+    return Stream.<Class<?>>iterate(actor, type -> type != ServiceActor.class, Class::getSuperclass)
+        .flatMap(type -> Stream.of(type.getInterfaces()))
+        .anyMatch(each -> each.getMethods().length > 0 && PLATFORM.stream().noneMatch(each.getName()::startsWith));
   }
 
   /** Returns whether a class overrides {@link PartitionActor#migrateState}. */

@@ -5,7 +5,6 @@ import io.borough.KeyRange;
 import io.borough.ScanOptions;
 import io.borough.ViewPage;
 import io.borough.codec.Codec;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.error.Failures;
 import io.borough.impl.schema.Loss;
@@ -13,7 +12,6 @@ import io.borough.impl.schema.RowShapes;
 import io.borough.impl.spi.RowTypes;
 import io.borough.impl.spi.RowTypes.Typed;
 import io.borough.info.ViewInfo;
-import io.borough.options.SchemaCheck;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -23,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Finds that the classes of a view's rows have changed while its version has not. No declaration names them, so the
@@ -56,14 +53,12 @@ final class RowCheck {
    * Returns a row that the declared code misreads, or null. A row that cannot be read now proves nothing.
    *
    * @param changed whether the code is known to have changed. Rows of plain text, which only an enum could misread, are
-   *     then made again too, and a field of a similar name counts as renamed
+   *     then made again too
    */
   Future<ViewInfo.Failure> run(ViewHead head, boolean changed) {
-    Predicate<Loss> counts =
-        loss -> loss.merged() || changed && loss.isEvident() || host.options().getSchemaCheck() == SchemaCheck.STRICT;
     return compareSample(head, changed, (row, made) -> {
-      String misread = problemOf(row, made, counts);
-      return misread != null ? misread : judge(OutdatedRow.of(row, made), changed);
+      String misread = problemOf(row, made);
+      return misread != null ? misread : OutdatedRows.problemOf(row, made);
     });
   }
 
@@ -127,18 +122,6 @@ final class RowCheck {
     return null;
   }
 
-  /** Returns the problem of a row, or only warns of it. Code that has not changed may have served it for long. */
-  private String judge(OutdatedRow row, boolean changed) {
-    if (row == null) {
-      return null;
-    } else if (changed && row.isEvident() || host.options().getSchemaCheck() == SchemaCheck.STRICT) {
-      return row.problem();
-    }
-    ValueWarnings.report("the view " + declared.name() + " has a row " + row.problem() + ". A version above "
-        + declared.version() + " rebuilds the view.");
-    return null;
-  }
-
   /** Returns no rows for an entry that the function refuses, such as one that is not migrated yet. */
   private List<Typed> madeOf(String partition, Entry source) {
     try {
@@ -148,11 +131,11 @@ final class RowCheck {
     }
   }
 
-  private static String problemOf(ViewPage.Row stored, List<Typed> made, Predicate<Loss> counts) {
+  private static String problemOf(ViewPage.Row stored, List<Typed> made) {
     boolean hasKey = made.stream().anyMatch(each -> each.row().key().equals(stored.key()));
     String ofKey = hasKey ? null : ofAll(made, each -> keyProblem(each, stored.key()));
     String problem =
-        ofKey != null ? ofKey : ofAll(candidatesFor(stored, made), each -> valueProblem(each, stored, counts));
+        ofKey != null ? ofKey : ofAll(candidatesFor(stored, made), each -> valueProblem(each, stored));
     String proof = problem == null ? null : proofOf(stored, made);
     return proof != null && ofKey == null ? MISREAD + proof : problem;
   }
@@ -202,14 +185,13 @@ final class RowCheck {
   }
 
   /** A class that cannot read its own rows is not meant for reading. */
-  private static String valueProblem(Typed made, ViewPage.Row stored, Predicate<Loss> counts) {
+  private static String valueProblem(Typed made, ViewPage.Row stored) {
     ViewPage.Row own = new ViewPage.Row(made.row().key(), made.row().value(), stored.partition(), stored.sourceKey());
-    String failure = failureOf(stored, made, counts);
-    return failure == null || failureOf(own, made, counts) != null ? null : MISREAD + failure;
+    String failure = failureOf(stored, made);
+    return failure == null || failureOf(own, made) != null ? null : MISREAD + failure;
   }
 
-  /** Any lost field counts if the function now has a value where the stored row is read as null or 0. */
-  private static String failureOf(ViewPage.Row row, Typed made, Predicate<Loss> counts) {
+  private static String failureOf(ViewPage.Row row, Typed made) {
     try {
       row.valueAs(made.value());
     } catch (IllegalArgumentException e) {
@@ -218,8 +200,6 @@ final class RowCheck {
       }
     }
     Loss loss = RowShapes.lossOf(made.value(), row.value());
-    Buffer now = made.row().value();
-    return loss == null || !counts.test(loss) && loss.lastsIn(now, true) && !loss.isFilledIn(now, row.value()) ? null
-        : loss.toString();
+    return loss == null ? null : loss.toString();
   }
 }

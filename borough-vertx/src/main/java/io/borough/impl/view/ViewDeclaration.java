@@ -46,7 +46,8 @@ record ViewDeclaration(String name, int version, ViewScope scope, ViewFunction f
         value -> function.rows(partition, new Entry(entry.key(), value, entry.revision(), entry.expiresAt())));
     if (loss != null) {
       throw new IllegalStateException("the entry has the form of another version of its actors: " + loss
-          + ". Finish the roll and run \"borough migrate\", or let the view's function read both forms.");
+          + ". Finish the roll and run \"borough migrate\", or let the view's function read both forms. "
+          + loss.remedy() + ".");
     }
     return rows;
   }

@@ -48,7 +48,7 @@ class OldFormsTest {
       return new ActorSchema(version, version > 0, schema.values(), Map.of(), Map.of(), schema.types());
     }).toList();
     return new OldForms(history, history.get(types.length - 1),
-        ActorCalls.stateOf(new Holder().value(types[types.length - 1])), true);
+        ActorCalls.stateOf(new Holder().value(types[types.length - 1])));
   }
 
   private static Entry entry(String json) {

@@ -385,7 +385,13 @@ class IdentityTest {
   @Test
   void anActorWithAnAnnotationThatItsDeploymentCouldNotSeeFailsEveryCall(Borough borough) {
     AtomicBoolean ready = new AtomicBoolean();
-    await(borough.deployService("unseen", Unmarked.class, () -> ready.get() ? new MarkedActor() : null,
+    final class Plain extends ServiceActor implements Unmarked {
+      @Override
+      public Future<Void> paid() {
+        return Future.succeededFuture();
+      }
+    }
+    await(borough.deployService("unseen", Unmarked.class, () -> ready.get() ? new MarkedActor() : new Plain(),
         new DeploymentOptions()));
     ready.set(true);
     assertThat(failureOf(borough.service(Unmarked.class, "unseen").paid())).contains("counts only in the interface");

@@ -150,13 +150,16 @@ class ShopChangesTest {
     assertRefused(versioned(changed), "the key of the table seats", "migrateState");
 
     roll(versioned(changed).replace("\"seats\"", "\"places\"").prepend("final Value<Long> balance", """
+        // snippet: evolve-table
         protected Future<Boolean> migrateState(Migration migration) {
           Table<Long, Long> old = migration.table("seats", Long.class, Long.class);
           return migration.forEachRow(old, (seat, paid) -> {
             seats.put((double) seat, paid);
             old.delete(seat);
           });
-        }"""));
+        }
+        // end
+        """));
     assertPaidInFull();
   }
 
@@ -177,14 +180,9 @@ class ShopChangesTest {
     Awaitility.await().atMost(Futures.PATIENCE).untilAsserted(() -> assertThat(status()).doesNotContain("UNKEPT_VIEW"));
   }
 
-  /** The control of the next test and of {@link ShopRollTest}: it is the version that saves the field. */
   @Test
-  void olderCodeDropsANewFieldWithoutAVersion() {
-    holdAndGoBack(WITH_ROW);
-
-    await(order.pay(HOUR));
-
-    assertThat(storedTicket()).contains("PAYING").doesNotContain("row");
+  void aNewFieldIsRefusedWithoutAVersion() {
+    assertRefused(WITH_ROW, "the value ticket", "the new field row", "setVersion(1)");
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -52,7 +53,7 @@ public final class MigrationCheck implements DecodedEntries {
   /**
    * Creates the check of one run of a step.
    *
-   * @param lastKeys up to which the tables are checked, by their prefixes; the check changes them
+   * @param lastKeys up to which the tables are checked, by their inspections; the check changes them
    * @param enough after which the check leaves further rows to the next run
    */
   public MigrationCheck(OldForms forms, TurnData data, StoredVersion from, Map<Buffer, Buffer> lastKeys,
@@ -82,10 +83,8 @@ public final class MigrationCheck implements DecodedEntries {
    * @return what the next step must know, or null
    */
   public Future<Origin> afterStep(Set<String> walked, boolean isLast) {
-    for (Rewrite each : skipped) {
-      if (forms.refuses(each)) {
-        return unconverted(each.problem() + ". Read it in its previous type").mapEmpty();
-      }
+    if (!skipped.isEmpty()) {
+      return unconverted(skipped.iterator().next().problem() + ". Read it in its previous type").mapEmpty();
     }
     List<Rewrite> rewrites = forms.rewrites(originVersion);
     Map<Buffer, Buffer> puts = misread.isEmpty() && rewrites.isEmpty() ? Map.of() : puts();
@@ -98,13 +97,13 @@ public final class MigrationCheck implements DecodedEntries {
     }
     Future<Void> checked = Future.succeededFuture();
     for (DeclaredState state : forms.changed()) {
-      checked = checked.compose(before -> hasLeftRows ? Future.succeededFuture() : inspect(state));
+      checked = checked.compose(before ->
+          inspect(state.storedKey().toString(), "", entry -> forms.problemOf(state, entry)));
     }
     for (Rewrite each : rewrites.stream().filter(each -> !each.isAmong(touched)).toList()) {
-      checked = checked.compose(before -> list(rangeOf(each.key()), each.harms() == null ? 1 : PAGE_ROWS))
-          .map(entries -> each.harms() == null ? !entries.isEmpty() : entries.stream().anyMatch(each.harms()))
-          .compose(harms -> !harms || !forms.refuses(each) ? Future.succeededFuture()
-              : unconverted(each.problem() + ". Convert or delete it in migrateState"));
+      String problem = each.problem() + ". Convert or delete it in migrateState";
+      checked = checked.compose(before -> inspect(each.key(), problem,
+          entry -> each.harms() == null || each.harms().test(entry) ? problem : null));
     }
     return checked.mapEmpty();
   }
@@ -130,7 +129,7 @@ public final class MigrationCheck implements DecodedEntries {
   private void requireReplaced(Buffer key, Loss loss, Map<Buffer, Buffer> puts) {
     boolean lasts = puts.containsKey(key) ? loss.lastsIn(puts.get(key), true)
         : puts.values().stream().anyMatch(value -> loss.lastsIn(value, false));
-    if (lasts && forms.refuses(loss, "an entry that a migration has read")) {
+    if (lasts) {
       throw ErrorCode.TURN_FAILED.failure("it has misread the entry " + key + ": " + loss + ". " + loss.remedy()
           + ". Or read the entry in its previous type.");
     }
@@ -141,21 +140,30 @@ public final class MigrationCheck implements DecodedEntries {
     return WaivedChanges.isTable(key) ? KeyRange.prefix(bytes) : KeyRange.all().gte(bytes).lte(bytes);
   }
 
-  private Future<Void> inspect(DeclaredState state) {
+  /**
+   * Fails with the first problem in the entries of a value or a table.
+   *
+   * @param purpose tells several inspections of one table apart
+   */
+  private Future<Void> inspect(String key, String purpose, Function<Entry, String> problems) {
+    if (hasLeftRows) {
+      return Future.succeededFuture();
+    }
+    Buffer id = Buffer.buffer(key + purpose);
     int rows = Probes.limit("the rows of a page of a migration's check", PAGE_ROWS, 1);
-    return list(OldForms.rangeOf(state).gt(lastKeys.get(state.storedKey())), rows).compose(entries -> {
+    return list(rangeOf(key).gt(lastKeys.get(id)), rows).compose(entries -> {
       for (Entry entry : entries) {
-        String problem = forms.problemOf(state, entry);
+        String problem = problems.apply(entry);
         if (problem != null) {
           return unconverted(problem);
         }
       }
-      if (entries.isEmpty() || !Listing.isCut(entries) || state.keys() == null) {
+      if (entries.isEmpty() || !Listing.isCut(entries) || !WaivedChanges.isTable(key)) {
         return Future.succeededFuture();
       }
-      lastKeys.put(state.storedKey(), entries.get(entries.size() - 1).key());
+      lastKeys.put(id, entries.get(entries.size() - 1).key());
       hasLeftRows = enough.hasPassed();
-      return hasLeftRows ? Future.succeededFuture() : inspect(state);
+      return inspect(key, purpose, problems);
     });
   }
 

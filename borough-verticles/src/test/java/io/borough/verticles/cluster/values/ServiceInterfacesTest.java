@@ -307,10 +307,10 @@ public class ServiceInterfacesTest {
     Future<Void> fetch(Runnable task);
   }
 
-  @SuppressWarnings("unchecked") // no actor is made
+  @SuppressWarnings("unchecked") // no actor is called
   private static Future<String> deployWithoutActor(Class<?> service) {
-    return node.borough().deployService(service.getSimpleName(), (Class<ServiceActor>) service, () -> null,
-        new DeploymentOptions());
+    return node.borough().deployService(service.getSimpleName(), (Class<ServiceActor>) service,
+        () -> new ServiceActor() { }, new DeploymentOptions());
   }
 
   @ParameterizedTest

@@ -20,12 +20,12 @@ public enum Blockage {
   LOST_TIMERS,
   /** The method has other arguments for a step or an undo. A check reports this, and the run goes on. */
   CHANGED_ARGUMENTS,
-  /** The method no longer reads a field of a step's result, which may have been renamed. The run goes on. */
+  /** The method no longer reads a field of a step's result, which may have been renamed. */
   CHANGED_RESULT;
 
   /** Returns whether a finding of a check lets its run go on. */
   public static boolean isWarning(WorkflowFailure finding) {
-    return finding.reason().equals(CHANGED_ARGUMENTS.name()) || finding.reason().equals(CHANGED_RESULT.name());
+    return finding.reason().equals(CHANGED_ARGUMENTS.name());
   }
 
   /** Describes a blockage. The step may be null, and a long message is cut as a refusal's is. */

@@ -798,10 +798,8 @@ public final class Replay<I, R> {
 
     private T outcome() {
       String loss = row.isResultChecked ? null : call.checkResult(row.result);
+      requireNo(loss == null ? null : CHANGED_RESULT.at(row.name, loss));
       row.isResultChecked = true;
-      if (loss != null) {
-        warn(CHANGED_RESULT.at(row.name, loss));
-      }
       T value = outcomeOf(row, row.result, call::readResult);
       requireNo(value == null ? null : matcher.obstacleToResult(row));
       return value;
