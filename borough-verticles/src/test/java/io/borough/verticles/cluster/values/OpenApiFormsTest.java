@@ -1,12 +1,10 @@
 package io.borough.verticles.cluster.values;
 
-import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.web.OpenApi;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -34,7 +32,8 @@ public class OpenApiFormsTest {
 
   @BeforeAll
   static void deploy() {
-    await(node.borough().deployActor("Forms", Forms.Actor::new, new DeploymentOptions()));
+    // Some of the forms can only be written, so a deployment would refuse the service.
+    node.borough().turns("Forms", turn -> new Forms.Actor().turn(turn));
     document = OpenApi.of(Forms.class);
   }
 

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.borough.Entry;
 import io.borough.ItemStream;
 import io.borough.Page;
+import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
 import io.borough.Shared;
@@ -331,10 +332,12 @@ public class ServiceInterfacesTest {
     }
   }
 
-  /** A supplier of actors does not tell their interface, so deployActor cannot refuse it. */
+  /** No node serves such an interface, so a function stands for code that another caller has. */
   @Test
   void aCallWhoseResultTheCallerCannotReadIsNotSent() {
-    await(node.borough().deployActor("by-class", OpenActor::new, new DeploymentOptions()));
+    assertThat(failure(node.borough().deployActor("by-class", OpenActor::new, new DeploymentOptions())))
+        .hasMessageContaining("fetch");
+    node.borough().turns("by-class", turn -> Future.succeededFuture(turn.put(KEY, KEY)).map(Payload.of("")));
     assertThat(failure(node.borough().service(Open.class, "by-class").fetch()).code())
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(await(node.borough().partition("by-class").get(KEY))).isNull();
