@@ -35,7 +35,6 @@ public final class SharedDataOptions {
   private String namespace = DEFAULT_NAMESPACE;
   private Duration lease = DEFAULT_LEASE;
   private Duration stopTimeout = MAX_STOP_TIMEOUT;
-  private boolean refuseRenamedFields;
 
   /** Makes options with the defaults. */
   public SharedDataOptions() {}
@@ -51,7 +50,6 @@ public final class SharedDataOptions {
     namespace = other.namespace;
     lease = other.lease;
     stopTimeout = other.stopTimeout;
-    refuseRenamedFields = other.refuseRenamedFields;
   }
 
   /** {@return the namespace} */
@@ -106,23 +104,6 @@ public final class SharedDataOptions {
     check(stopTimeout != null && stopTimeout.compareTo(Duration.ofMillis(100)) >= 0
         && stopTimeout.compareTo(MAX_STOP_TIMEOUT) <= 0, "stopTimeout must be from 100 ms to a day", stopTimeout);
     this.stopTimeout = stopTimeout;
-    return this;
-  }
-
-  /** {@return whether a map refuses to read an entry with a field that seems renamed; false unless it is set} */
-  public boolean isRefuseRenamedFields() {
-    return refuseRenamedFields;
-  }
-
-  /**
-   * Sets what a map does with a {@code Serializable} entry whose class has since lost a field, and gained one of the
-   * same type. That may be a renaming, after which Java reads the new field as null or 0.
-   *
-   * @param refuse true fails the call with {@code INVALID_ARGUMENT}; false reads the entry, and logs a warning
-   * @return this
-   */
-  public SharedDataOptions setRefuseRenamedFields(boolean refuse) {
-    refuseRenamedFields = refuse;
     return this;
   }
 

@@ -49,7 +49,7 @@ class JvmModulesTest {
         for (String step : List.of(arguments).subList(1, arguments.length)) {
           switch (step) {
             case "internals" -> reachIntoVertx();
-            case "key" -> new EntryFormat(new AllowedClasses(Set.of(Version.class), Set.of(), false))
+            case "key" -> new EntryFormat(new AllowedClasses(Set.of(Version.class), Set.of()))
                 .key(Version.unknownVersion());
             default -> runNode(arguments[0], Transport.valueOf(step));
           }

@@ -34,7 +34,6 @@ class SharedDataOptionsTest {
   @Test
   void aCopyHasEverySettingAndItsOwnLists() {
     SharedDataOptions options = new SharedDataOptions().setNamespace("shop").setLease(Duration.ofSeconds(3))
-        .setRefuseRenamedFields(true)
         .setStopTimeout(Duration.ofSeconds(4)).allowClass(StringBuilder.class).allowPackage("com.shop");
     SharedDataOptions copy = new SharedDataOptions(options);
     assertThat(copy).usingRecursiveComparison().isEqualTo(options);

@@ -36,15 +36,9 @@ public final class AllowedClasses {
   private final Map<String, Class<?>> classes = new HashMap<>();
   private final List<String> packagePrefixes;
   private final ClassLoader loader;
-  private final RenamedFields renamed;
 
-  /**
-   * Allows the values of the JDK and Vert.x, classes with their serializable superclasses, and whole packages.
-   *
-   * @param refuseRenamedFields whether a class is refused in which a stored field seems renamed
-   */
-  public AllowedClasses(Set<Class<?>> allowed, Set<String> packages, boolean refuseRenamedFields) {
-    renamed = new RenamedFields(refuseRenamedFields);
+  /** Allows the values of the JDK and Vert.x, classes with their serializable superclasses, and whole packages. */
+  public AllowedClasses(Set<Class<?>> allowed, Set<String> packages) {
     for (Class<?> type : allowed) {
       classes.put(type.getName(), type);
       for (Class<?> up = type; up != null && Serializable.class.isAssignableFrom(up); up = up.getSuperclass()) {
@@ -59,7 +53,7 @@ public final class AllowedClasses {
   /** Returns the class that reads a stored one; throws unless it is allowed. */
   Class<?> load(ObjectStreamClass stored) throws ObjectStreamException, ClassNotFoundException {
     Class<?> type = load(stored.getName());
-    renamed.check(stored, type);
+    RenamedFields.check(stored, type);
     return type;
   }
 

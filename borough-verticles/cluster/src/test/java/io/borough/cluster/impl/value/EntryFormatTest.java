@@ -240,9 +240,9 @@ class EntryFormatTest {
       int made = TRAPS_MADE.get();
       assertRefused(() -> format.readValue(stored), "$Trap", "is not allowed");
       assertThat(TRAPS_MADE).hasValue(made);
-      new EntryFormat(new AllowedClasses(Set.of(), Set.of("io.borough.cluster"), false)).readValue(stored);
+      new EntryFormat(new AllowedClasses(Set.of(), Set.of("io.borough.cluster"))).readValue(stored);
       assertThat(TRAPS_MADE).hasValue(made + 1);
-      EntryFormat ofAnotherPackage = new EntryFormat(new AllowedClasses(Set.of(), Set.of("io.borough.clu"), false));
+      EntryFormat ofAnotherPackage = new EntryFormat(new AllowedClasses(Set.of(), Set.of("io.borough.clu")));
       assertRefused(() -> ofAnotherPackage.readValue(stored), "is not allowed");
     }
     Buffer proxy =
@@ -313,9 +313,9 @@ class EntryFormatTest {
   }
 
   @Test
-  void onRequestARenamedFieldIsNotReadAsZero() throws IOException, ReflectiveOperationException {
+  void aRenamedFieldIsNotReadAsZero() throws IOException, ReflectiveOperationException {
     String stored = hex(ValueCodec.encode(new Before(500)));
-    AllowedClasses allowed = new AllowedClasses(Set.of(Priced.class, Points.class), Set.of(), true);
+    AllowedClasses allowed = new AllowedClasses(Set.of(Priced.class, Points.class), Set.of());
 
     assertThatThrownBy(() -> ValueCodec.decode(bytes(stored.replace(hex("Before"), hex("Priced"))), allowed))
         .hasMessageContainingAll("cents", "priceCents");
@@ -339,18 +339,18 @@ class EntryFormatTest {
   }
 
   @Test
-  void aClassThatKeepsItsSerialVersionMayReplaceAFieldByAnUnrelatedOne()
-      throws IOException, ReflectiveOperationException {
+  void aReplacedFieldIsRefusedWhateverItsName() throws IOException, ReflectiveOperationException {
     String stored = hex(ValueCodec.encode(new First()));
-    AllowedClasses allowed = new AllowedClasses(Set.of(Other.class, Alike.class), Set.of(), true);
+    AllowedClasses allowed = new AllowedClasses(Set.of(Other.class, Alike.class), Set.of());
 
-    assertThat(ValueCodec.decode(bytes(stored.replace(hex("First"), hex("Other"))), allowed)).isInstanceOf(Other.class);
+    assertThatThrownBy(() -> ValueCodec.decode(bytes(stored.replace(hex("First"), hex("Other"))), allowed))
+        .hasMessageContainingAll("cents", "points");
     assertThatThrownBy(() -> ValueCodec.decode(bytes(stored.replace(hex("First"), hex("Alike"))), allowed))
         .hasMessageContainingAll("cents", "priceCents");
   }
 
   private static EntryFormat allowing(Class<?>... classes) {
-    return new EntryFormat(new AllowedClasses(Set.of(classes), Set.of(), false));
+    return new EntryFormat(new AllowedClasses(Set.of(classes), Set.of()));
   }
 
   /** Returns what a writer without any check would store. */
