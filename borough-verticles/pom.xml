@@ -177,6 +177,7 @@
             <exclude>**/PlainResultsTest.java</exclude>
             <exclude>**/RejectionsTest.java</exclude>
             <exclude>**/RequestIdsHttpTest.java</exclude>
+            <exclude>**/RequiredFieldsTest.java</exclude>
             <exclude>**/RoundTripsTest.java</exclude>
             <exclude>**/ServiceInterfacesTest.java</exclude>
             <exclude>**/ServiceValuesTest.java</exclude>

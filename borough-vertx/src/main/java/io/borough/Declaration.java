@@ -122,7 +122,7 @@ record Declaration(PartitionActor actor, String description, Buffer key, ReadTur
   <T> T decode(Codec<T> codec, Buffer bytes) {
     noteDecoding(key, codec, bytes);
     try {
-      return codec.decode(bytes);
+      return StateCodecs.decodeDeclared(codec, bytes);
     } catch (RuntimeException e) { // also anything that a user's codec throws
       throw invalid(description + " has stored bytes that cannot be decoded: " + Failures.messageOf(e), e);
     }
@@ -132,7 +132,7 @@ record Declaration(PartitionActor actor, String description, Buffer key, ReadTur
   <T> T decodeRow(Codec<T> codec, Buffer bytes, Codec<?> keys, Buffer storedKey) {
     noteDecoding(storedKey, codec, bytes);
     try {
-      return codec.decode(bytes);
+      return StateCodecs.decodeDeclared(codec, bytes);
     } catch (RuntimeException e) { // also anything that a user's codec throws
       String row = StateCodecs.describeKey(keys, storedKey.getBuffer(key.length(), storedKey.length()));
       throw invalid(description + " has stored bytes that cannot be decoded, at " + row

@@ -70,7 +70,9 @@ public interface Payload {
    * @param type the class, which Jackson can read
    * @param <T> the class
    * @return the object; null when there is no body
-   * @throws IllegalArgumentException when the body is something else, or has a value that its field cannot hold
+   * @throws IllegalArgumentException when the body is something else, or has a value that its field cannot hold.
+   *     Also when an object has an unknown field and lacks a declared one, or a request lacks a required field. If a
+   *     handler does not catch that for its request's body, the caller gets 400 {@code UNREADABLE_BODY}
    * @throws IllegalStateException when jackson-databind is not on the class path
    */
   default <T> @Nullable T body(Class<T> type) {

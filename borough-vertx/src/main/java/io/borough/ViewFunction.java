@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.spi.RangedViewFunction;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -110,7 +111,7 @@ public interface ViewFunction {
     Objects.requireNonNull(rows, "rows");
     Buffer key = Declarations.keyOf("value", name, "");
     return new RangedViewFunction(Declarations.describe("value", name), codec, KeyRange.all().gte(key).lte(key),
-        (partition, entry) -> rows.apply(partition, codec.decode(entry.value())));
+        (partition, entry) -> rows.apply(partition, StateCodecs.decodeDeclared(codec, entry.value())));
   }
 
   /**
@@ -175,6 +176,7 @@ public interface ViewFunction {
     Buffer prefix = Declarations.keyOf("table", name, "/");
     return new RangedViewFunction(Declarations.describe("table", name), values, KeyRange.prefix(prefix),
         (partition, entry) -> rows.apply(partition, new Page.Row<>(
-            keys.decode(entry.key().getBuffer(prefix.length(), entry.key().length())), values.decode(entry.value()))));
+            keys.decode(entry.key().getBuffer(prefix.length(), entry.key().length())),
+            StateCodecs.decodeDeclared(values, entry.value()))));
   }
 }

@@ -53,9 +53,12 @@ public record ViewRow(Buffer key, Buffer value) {
   }
 
   static <V> V valueAs(Class<V> type, Buffer value) {
-    V decoded = valueCodec(type).decode(value);
-    RowTypes.checkRead(type, value);
-    return decoded;
+    try {
+      return valueCodec(type).decode(value);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("a view's row is no " + type.getSimpleName() + ". If the class has changed,"
+          + " raise the view's version, and read the view when that version is built. " + e.getMessage(), e);
+    }
   }
 
   @SuppressWarnings("unchecked") // the object is an instance of the class

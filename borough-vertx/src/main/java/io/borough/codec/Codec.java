@@ -100,8 +100,9 @@ public interface Codec<T> {
 
   /**
    * Turns objects of a class into JSON by Jackson, with the modules and settings of Vert.x's mapper ({@code
-   * DatabindCodec.mapper()}); {@code Optional} and {@code java.time} need no module. It skips unknown fields, reads
-   * null for a primitive as 0 or false, and refuses a fraction for an integer.
+   * DatabindCodec.mapper()}); {@code Optional} and {@code java.time} need no module. It reads null for a primitive as
+   * 0 or false, and refuses a fraction for an integer. It skips unknown fields and reads missing ones as null or 0, but
+   * refuses an object that has both, as after a rename, unless it is the codec of declared state.
    *
    * @param type a class that Jackson can write and read, such as a record
    * @param <T> the type

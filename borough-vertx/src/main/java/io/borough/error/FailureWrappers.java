@@ -1,5 +1,6 @@
 package io.borough.error;
 
+import io.borough.impl.payload.UnreadableBody;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Set;
@@ -10,7 +11,8 @@ import java.util.concurrent.ExecutionException;
 final class FailureWrappers {
   private static final int MAX_DEPTH = 32; // causes may form a cycle
   private static final Set<String> OPTIONAL_CLASSES = Set.of("java.util.concurrent.StructuredTaskScope$FailedException",
-      "com.google.common.util.concurrent.UncheckedExecutionException");
+      "com.google.common.util.concurrent.UncheckedExecutionException",
+      "io.borough.impl.payload.UnreadableBody"); // by its name, because its package imports this one
 
   private FailureWrappers() {}
 

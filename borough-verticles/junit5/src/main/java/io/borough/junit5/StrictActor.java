@@ -15,6 +15,7 @@ import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
+import io.borough.impl.payload.PayloadValue;
 import io.borough.impl.service.ActorCalls;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.actor.data.ReadableData;
@@ -169,8 +170,8 @@ final class StrictActor extends PartitionActor {
     PayloadStreams codec = new PayloadStreams(null, null, Integer.MAX_VALUE);
     PayloadParts parts = codec.encode(payload);
     Buffer body = parts.body().copy();
-    return () -> codec.receive(
-        new PayloadParts(parts.kind(), parts.typeName(), body.copy(), parts.headers(), List.of()));
+    return () -> PayloadValue.readAlike(codec.receive(
+        new PayloadParts(parts.kind(), parts.typeName(), body.copy(), parts.headers(), List.of())), payload);
   }
 
   /** Runs a call on a rebuilt actor. The future succeeds also when the actor fails. */

@@ -3,6 +3,7 @@ package io.borough.junit5;
 import static io.borough.junit5.Orders.read;
 import static io.borough.junit5.Orders.store;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
@@ -115,15 +116,15 @@ class MigratedStateTest {
   }
 
   @Test
-  void aTypedFeedWarnsOfAnUnmigratedEntryThatItReadsAsZero(Borough borough) {
+  void aTypedFeedRefusesAnUnmigratedEntryThatItWouldReadAsZero(Borough borough) {
     record Points(long points) {}
 
     store(borough, "order/1", PRICE);
 
-    assertThat(ViewChangesTest.warningsOf(() -> first(borough, Renamed.class)))
-        .contains("order", "cents", "priceCents", "borough migrate");
+    assertThatThrownBy(() -> first(borough, Renamed.class))
+        .hasMessageContainingAll("order", "cents", "priceCents", "borough migrate");
     assertThat(first(borough, Price.class)).isEqualTo(new Price(500));
-    assertThat(first(borough, Points.class)).isEqualTo(new Points(0));
+    assertThatThrownBy(() -> first(borough, Points.class)).hasMessageContainingAll("cents", "points");
   }
 
   private static <T> T first(Borough borough, Class<T> type) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.borough.Borough;
 import io.borough.ScanOptions;
@@ -202,7 +203,7 @@ class ViewChangesTest {
   void aReaderMayTakeAPartOfARowOrReadAnotherNameByItself(Borough borough, BoroughCluster cluster) {
     record Row(long cents, String buyer) {}
 
-    record Part(long cents, String note) {}
+    record Part(long cents) {}
 
     record Amount(long amount, String buyer) {}
 
@@ -211,10 +212,9 @@ class ViewChangesTest {
     build(cluster, price -> ViewRow.of("all", new Row(price.cents(), "Ann")));
     ViewPage.Row row = row(borough);
 
-    assertThat(row.valueAs(Part.class)).isEqualTo(new Part(500, null));
+    assertThat(row.valueAs(Part.class)).isEqualTo(new Part(500));
     assertThat(row.valueAs(Lazy.class).priceCents).isEqualTo(500);
-    assertThat(warningsOf(() -> List.of(Part.class, Lazy.class).forEach(row::valueAs))).isEmpty();
-    assertThat(warningsOf(() -> row.valueAs(Amount.class))).contains("cents", "amount");
+    assertThatThrownBy(() -> row.valueAs(Amount.class)).hasMessageContainingAll("cents", "amount");
     cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", new Written(price.cents(), "Ann"))));
     assertThat(stuck(borough)).contains("buyer", "customer");
     assertThatThrownBy(() -> row.valueAs(Written.class)).hasMessageContainingAll("buyer", "customer");

@@ -187,7 +187,7 @@ public final class SchemaComparison {
   }
 
   private void compareStored(String place, Shape written, Shape read) {
-    for (Finding each : findings(place, written, read)) {
+    for (Finding each : findings(place, ShapeComparison.of(was, written, now, read))) {
       String at = place + each.path();
       if (each.effect() == Effect.REDUCED && each.lostField() != null) {
         judged.removed().add(at + "." + each.lostField());
@@ -247,9 +247,11 @@ public final class SchemaComparison {
   }
 
   private void compareSent(String name, int overload, String place, Shape written, Shape read, Kind unreadable) {
-    for (Finding each : findings(place + "/" + overload, written, read)) {
+    boolean requested = pattern != null && unreadable != Kind.WARNING; // an argument of a method, and not of a task
+    for (Finding each : findings(place + "/" + overload, requested
+        ? ShapeComparison.ofArgument(was, written, now, read) : ShapeComparison.of(was, written, now, read))) {
       Kind kind = switch (each.effect()) {
-        case RENAMED, MISREAD -> Kind.MISREADS_CALLS;
+        case RENAMED, MISREAD, REQUIRED -> Kind.MISREADS_CALLS;
         // Each call of an older node has both of two merged fields, while it need not have a key or an alias.
         case MERGED -> each.path().endsWith("[key]") || each.lostField() != null ? Kind.MERGES : Kind.MISREADS_CALLS;
         case UNREADABLE -> unreadable;
@@ -263,9 +265,9 @@ public final class SchemaComparison {
     }
   }
 
-  private List<Finding> findings(String place, Shape written, Shape read) {
+  private List<Finding> findings(String place, List<Finding> all) {
     boolean mostRecent = isMostRecent(place);
-    return ShapeComparison.of(was, written, now, read).stream().filter(each -> each.effect() != Effect.CONFIRMED)
+    return all.stream().filter(each -> each.effect() != Effect.CONFIRMED)
         .filter(each -> mostRecent || each.isHarmful() && each.effect() != Effect.RENAMED
             || each.effect() == Effect.RENAMED
                 && judged.removed().contains(place + each.path() + "." + each.lostField()))

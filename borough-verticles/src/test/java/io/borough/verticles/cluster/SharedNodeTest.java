@@ -16,6 +16,7 @@ import io.borough.verticles.cluster.values.OpenApiTest;
 import io.borough.verticles.cluster.values.OperationOrderTest;
 import io.borough.verticles.cluster.values.PlainResultsTest;
 import io.borough.verticles.cluster.values.RejectionsTest;
+import io.borough.verticles.cluster.values.RequiredFieldsTest;
 import io.borough.verticles.cluster.values.RoundTripsTest;
 import io.borough.verticles.cluster.values.ServiceInterfacesTest;
 import io.borough.verticles.cluster.values.ServiceValuesTest;
@@ -88,6 +89,9 @@ class SharedNodeTest {
 
   @Nested
   class RequestIdsHttp extends RequestIdsHttpTest {}
+
+  @Nested
+  class RequiredFields extends RequiredFieldsTest {}
 
   @Nested
   class RoundTrips extends RoundTripsTest {}

@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import io.borough.TableDeclaration;
 import io.borough.codec.Codec;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.impl.Inbox;
 import io.borough.workflows.impl.StepRow;
 import java.util.regex.Pattern;
@@ -23,7 +24,7 @@ public final class Signal<T> {
   private Signal(String name, Class<T> type) {
     this.name = name;
     this.table = TableDeclaration.of(Inbox.TABLES + name, Codec.string(), type);
-    this.codec = Codec.of(type);
+    this.codec = DescribedCall.asDeclared(Codec.of(type));
   }
 
   /**

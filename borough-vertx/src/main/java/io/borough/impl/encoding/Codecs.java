@@ -44,7 +44,7 @@ public final class Codecs {
       Buffer text = JacksonObjects.toStored(value, type);
       ExactValues.of(type).require(value, () -> JacksonObjects.fromStored(text, type));
       return text;
-    }, bytes -> JacksonObjects.fromStored(bytes, type));
+    }, bytes -> JacksonObjects.fromUnseen(bytes, type));
   }
 
   static <T> Codec<T> of(Type type, String contentType, Function<T, Buffer> encode, Function<Buffer, T> decode) {

@@ -25,6 +25,10 @@ import io.borough.impl.codec.OptionalTypes;
 import io.borough.impl.codec.OrderedMaps;
 import io.borough.impl.codec.PartsReader;
 import io.borough.impl.codec.StrictScalars;
+import io.borough.impl.codec.fields.CheckingMappers;
+import io.borough.impl.codec.fields.FieldWatch;
+import io.borough.impl.codec.fields.JsonReading;
+import io.borough.impl.codec.fields.NullRule;
 import io.borough.impl.codec.sealed.SealedTypes;
 import io.borough.impl.codec.sealed.Unions;
 import io.vertx.core.buffer.Buffer;
@@ -57,21 +61,22 @@ final class JacksonObjects {
   /** Jackson keeps no serializers of a class under another declared type, and finding one takes reflection. */
   private static final LRUMap<Usage, JsonSerializer<Object>> SERIALIZERS = new LRUMap<>(64, 2_000);
 
-  private static final LRUMap<Type, Readers> READERS = new LRUMap<>(64, 2_000);
+  private static final List<LRUMap<Type, Readers>> READERS = // for each reading
+      Arrays.stream(JsonReading.values()).map(each -> new LRUMap<Type, Readers>(64, 2_000)).toList();
   private static final LRUMap<Type, PartsReader> PARTS = new LRUMap<>(64, 2_000);
   private static final LRUMap<Type, Writers> WRITERS = new LRUMap<>(64, 2_000);
   private static final LRUMap<Type, Writers> WRITERS_OF_RELEASE_14 = new LRUMap<>(64, 2_000);
   private static final LRUMap<Class<?>, Storing> STORING = new LRUMap<>(64, 2_000);
 
-  /** The readers of a type. They are kept, because making one copies the mapper's settings several times. */
-  private record Readers(ObjectMapper mapper, ObjectReader sent, ObjectReader stored) {
-    static Readers of(Type type) {
-      ObjectMapper mapper = JsonMappers.current();
-      Readers known = READERS.get(type);
+  /** The reader of a type. It is kept, because making one copies the mapper's settings several times. */
+  private record Readers(ObjectMapper mapper, ObjectReader reader) {
+    static Readers of(Type type, JsonReading reading) {
+      ObjectMapper mapper = CheckingMappers.of(reading);
+      Readers known = READERS.get(reading.ordinal()).get(type);
       if (known == null || known.mapper != mapper) {
         ObjectReader sent = mapper.reader().forType(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-        known = new Readers(mapper, sent, StrictScalars.forStored(sent));
-        READERS.put(type, known);
+        known = new Readers(mapper, reading.isStored() ? StrictScalars.forStored(sent) : sent);
+        READERS.get(reading.ordinal()).put(type, known);
       }
       return known;
     }
@@ -216,15 +221,20 @@ final class JacksonObjects {
 
   /** Reads a stored value, with the few checks of {@link StrictScalars#forStored}. */
   static <T> T fromStored(Buffer text, Type type) {
-    return decode(Readers.of(type).stored, text);
+    return decode(Readers.of(type, JsonReading.STORED).reader, text);
+  }
+
+  /** Reads a stored value whose class may have changed without a schema check. */
+  static <T> T fromUnseen(Buffer text, Type type) {
+    return decode(Readers.of(type, JsonReading.STORED_UNSEEN).reader, text);
   }
 
   /** Returns what reads stored values in two steps, with the results of {@link #fromStored}. */
   static PartsReader partsReader(Type type) {
     PartsReader known = PARTS.get(type);
     if (known == null || !known.reads(type, JsonMappers.current())) {
-      Readers readers = Readers.of(type);
-      known = new PartsReader(readers.mapper, readers.stored, type);
+      Readers readers = Readers.of(type, JsonReading.STORED);
+      known = new PartsReader(readers.mapper, readers.reader, type);
       PARTS.put(type, known);
     }
     return known;
@@ -232,7 +242,11 @@ final class JacksonObjects {
 
   /** Reads the text of one JSON value. */
   static <T> T decode(Buffer text, Type type) {
-    return OwnJson.isUsedFor(type) ? ofOwnJson(text, type) : decode(Readers.of(type).sent, text);
+    return decode(text, type, JsonReading.SENT);
+  }
+
+  static <T> T decode(Buffer text, Type type, JsonReading reading) {
+    return OwnJson.isUsedFor(type) ? ofOwnJson(text, type) : decode(Readers.of(type, reading).reader, text);
   }
 
   @SuppressWarnings("unchecked") // the caller has named the type
@@ -248,9 +262,9 @@ final class JacksonObjects {
     }
   }
 
-  /** Reads an object as one value, or an array as one value for each type. */
-  static Object[] decodeAll(JsonText text, Type[] types) {
-    ObjectMapper mapper = JsonMappers.current();
+  /** Reads an object as one value, or an array as one value for each type. The rules of the values may be null. */
+  static Object[] decodeAll(JsonText text, Type[] types, JsonReading reading, NullRule[] nulls) {
+    ObjectMapper mapper = CheckingMappers.of(reading);
     try (JsonParser parser = mapper.createParser(text.bytes().getBytes())) {
       if (text.isArray()) {
         parser.nextToken();
@@ -259,9 +273,10 @@ final class JacksonObjects {
       for (int i = 0; i < types.length; i++) {
         parser.nextToken();
         try {
+          JsonParser value = nulls == null ? parser : FieldWatch.ofValue(parser, nulls[i]);
           values[i] = OwnJson.isUsedFor(types[i])
-              ? DataObjects.fromJson(read(mapper, parser, mapper.constructType(Object.class)), types[i])
-              : read(mapper, parser, Readers.of(types[i]).sent.getValueType());
+              ? DataObjects.fromJson(read(mapper, value, mapper.constructType(Object.class)), types[i])
+              : read(mapper, value, Readers.of(types[i], reading).reader.getValueType());
         } catch (JsonMappingException e) {
           throw new IllegalArgumentException(ReadFailures.describe(e, types.length > 1 ? "value " + (i + 1) : ""), e);
         }

@@ -2,6 +2,8 @@ package io.borough.impl.encoding;
 
 import io.borough.codec.Codec;
 import io.borough.impl.codec.DataObjects;
+import io.borough.impl.codec.fields.JsonReading;
+import io.borough.impl.codec.fields.NullRule;
 import io.borough.impl.codec.sealed.Undeclared;
 import io.borough.impl.exact.ExactValues;
 import io.vertx.core.buffer.Buffer;
@@ -135,6 +137,11 @@ public final class JsonValues {
    * @throws IllegalArgumentException when the body is something else, or a value would change by its conversion
    */
   public static Object[] fromBody(Object body, Type... types) {
+    return fromBody(body, types, JsonReading.SENT, null);
+  }
+
+  /** Converts a body as a reading does, with the rule of each value or with null for no rules. */
+  public static Object[] fromBody(Object body, Type[] types, JsonReading reading, NullRule[] nulls) {
     JsonText json = textOf(body);
     if (types.length == 0 && (body == null || json != null && json.size() == 0)) {
       return new Object[0];
@@ -145,7 +152,7 @@ public final class JsonValues {
           + (count < 0 ? "another body" : count));
     }
     requireDatabind(types[0]);
-    return JacksonObjects.decodeAll(json, types);
+    return JacksonObjects.decodeAll(json, types, reading, nulls);
   }
 
   private static JsonText textOf(Object body) {
@@ -163,15 +170,21 @@ public final class JsonValues {
    * @throws IllegalArgumentException when the value is no JSON of this type
    */
   public static Object fromValue(Object json, Type type) {
+    return fromValue(json, type, JsonReading.SENT);
+  }
+
+  /** Converts a JSON value as a reading does. */
+  public static Object fromValue(Object json, Type type, JsonReading reading) {
     if (json == null && type == Void.class) {
       return null; // needs no Jackson
     }
     requireDatabind(type);
     if (json instanceof JsonText text) {
-      return JacksonObjects.decode(text.bytes(), type);
+      return JacksonObjects.decode(text.bytes(), type, reading);
     }
     return type == Object.class ? json : JacksonObjects.decodeAll(
-        join(List.of(json == null ? NULL : JacksonObjects.toStored(json).getBytes())), new Type[] {type})[0];
+        join(List.of(json == null ? NULL : JacksonObjects.toStored(json).getBytes())), new Type[] {type}, reading,
+        null)[0];
   }
 
   /**
@@ -197,12 +210,13 @@ public final class JsonValues {
    *
    * @param line JSON text
    * @param type the object's type, perhaps generic
+   * @param reading where the line comes from
    * @return the object; not null
    * @throws IllegalArgumentException when the text is no JSON of this type, or null
    */
-  public static Object fromLine(Buffer line, Type type) {
+  public static Object fromLine(Buffer line, Type type, JsonReading reading) {
     requireDatabind(type);
-    Object value = JacksonObjects.decode(line, type);
+    Object value = JacksonObjects.decode(line, type, reading);
     if (value == null) {
       throw new IllegalArgumentException("JSON null has no value");
     }

@@ -4,6 +4,8 @@ import io.borough.codec.Codec;
 import io.borough.impl.codec.sealed.Undeclared;
 import io.borough.impl.exact.ExactValues;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,7 +67,7 @@ public final class StateCodecs {
       Buffer text = JacksonObjects.toStored(value);
       ExactValues.requireParts(value, true);
       return text;
-    }, text -> JacksonObjects.fromStored(text, type));
+    }, text -> JacksonObjects.fromUnseen(text, type));
   }
 
   /** Encodes the value of a view's row by the codec of its class. A variant of a sealed type keeps its name. */
@@ -81,6 +83,27 @@ public final class StateCodecs {
    */
   public static Type typeOf(Codec<?> codec) {
     return codec instanceof Codecs.Typed<?> typed ? typed.type() : null;
+  }
+
+  /**
+   * Decodes declared state. The schema check has seen the changes of its class, so no field counts as renamed.
+   *
+   * @param codec any codec
+   * @param bytes as they are stored
+   * @param <T> the type
+   * @return the value
+   */
+  public static <T> T decodeDeclared(Codec<T> codec, Buffer bytes) {
+    Type type = typeOf(codec);
+    if (type == null || type == JsonObject.class || type == JsonArray.class
+        || !codec.contentType().equals(ContentTypes.JSON)) {
+      return codec.decode(bytes);
+    }
+    T value = JacksonObjects.fromStored(bytes, type);
+    if (value == null) {
+      throw new IllegalArgumentException("JSON null has no value");
+    }
+    return value;
   }
 
   /**

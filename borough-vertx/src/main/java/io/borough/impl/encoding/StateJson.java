@@ -73,7 +73,7 @@ final class StateJson<T> implements Codecs.Typed<T>, KeptValue.Source<T> {
 
   /** Takes null when nobody keeps the parsed form. */
   private Codec<T> codecFor(Consumer<KeptValue> parsed) {
-    return Codecs.json(type, value -> writeChecked(value, parsed), text -> JacksonObjects.fromStored(text, type));
+    return Codecs.json(type, value -> writeChecked(value, parsed), text -> JacksonObjects.fromUnseen(text, type));
   }
 
   private Buffer writeChecked(T value, Consumer<KeptValue> parsed) {

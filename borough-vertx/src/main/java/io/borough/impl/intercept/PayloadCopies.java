@@ -2,6 +2,7 @@ package io.borough.impl.intercept;
 
 import io.borough.Payload;
 import io.borough.impl.payload.LayeredHeaders;
+import io.borough.impl.payload.PayloadValue;
 import io.borough.impl.payload.SentStreams;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -25,7 +26,7 @@ public final class PayloadCopies {
   public static Payload of(Payload payload, Object body, MultiMap headers) {
     Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>();
     payload.streamNames().forEach(name -> streams.put(name, payload.stream(name)));
-    Payload copy = Payload.received(body, headers, streams);
+    Payload copy = PayloadValue.readAlike(Payload.received(body, headers, streams), payload);
     SentStreams.forward(copy, payload);
     return copy;
   }

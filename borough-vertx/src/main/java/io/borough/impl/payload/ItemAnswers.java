@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.SerialRunner;
+import io.borough.impl.codec.fields.JsonReading;
 import io.borough.impl.payload.JsonLines.RawLine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -158,7 +159,7 @@ public final class ItemAnswers<I, A> {
   private void take(Buffer line) {
     I item;
     try {
-      item = JsonLines.input(line, itemType);
+      item = JsonLines.item(line, itemType, JsonReading.REQUEST);
     } catch (Throwable e) { // also whatever the constructor of the item's class throws
       linesEnded = true;
       linesFailure = JsonLines.unreadable(STREAM, taken + 1, e);

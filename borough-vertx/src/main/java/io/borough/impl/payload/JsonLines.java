@@ -4,6 +4,7 @@ import io.borough.ItemStream;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.codec.fields.JsonReading;
 import io.borough.impl.encoding.JsonDepth;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.error.Failures;
@@ -57,16 +58,13 @@ public final class JsonLines {
 
   /** Returns the object of a line that has no line end, or throws why the line is none of that type. */
   @SuppressWarnings("unchecked") // the type is that of T
-  public static <T> T item(Buffer line, Type type) {
-    return (T) (type == RawLine.class ? new RawLine(line) : JsonValues.fromLine(line, type));
-  }
-
-  /** Reads an item of a request as {@link #item} does, and refuses one that is too deep. */
-  static <T> T input(Buffer line, Type type) {
-    if (type != RawLine.class) {
+  public static <T> T item(Buffer line, Type type, JsonReading reading) {
+    if (type == RawLine.class) {
+      return (T) new RawLine(line);
+    } else if (reading == JsonReading.REQUEST) {
       JsonDepth.require("it", line, 0);
     }
-    return item(line, type);
+    return (T) JsonValues.fromLine(line, type, reading);
   }
 
   /** Returns what the reader of a stream is told whose next item cannot be sent. Asking again would not help. */
@@ -107,10 +105,16 @@ public final class JsonLines {
 
   /** Where lines come from, which decides how a bad one is reported. */
   enum Origin {
-    REQUEST,
-    REPLY,
+    REQUEST(JsonReading.REQUEST),
+    REPLY(JsonReading.SENT_UNSEEN),
     /** The reply of a service's method. */
-    RESULT;
+    RESULT(JsonReading.SENT);
+
+    private final JsonReading reading;
+
+    Origin(JsonReading reading) {
+      this.reading = reading;
+    }
 
     /** A request's failure is an answer and no rejection, because the items before may have taken effect. */
     BoroughException failure(int status, String reason, String message, Throwable cause) {
@@ -339,7 +343,7 @@ public final class JsonLines {
     @Override
     protected T open(Buffer line) {
       try {
-        T item = origin == Origin.REQUEST ? input(line, type) : item(line, type);
+        T item = item(line, type, origin.reading);
         itemCount++;
         reportProgress(source); // one buffer may have thousands of items
         return item;

@@ -3,6 +3,7 @@ package io.borough.impl.payload;
 import io.borough.ItemStream;
 import io.borough.Payload;
 import io.borough.error.HandlerException;
+import io.borough.impl.codec.fields.JsonReading;
 import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
@@ -40,6 +41,7 @@ public final class PayloadValue implements Payload, SentStreams {
   private AnswerHost answerHost; // null unless a node serves this request
   private boolean answered;
   private boolean reply;
+  private JsonReading reading = JsonReading.SENT_UNSEEN;
 
   public PayloadValue(Object body) {
     this.body = body;
@@ -76,10 +78,31 @@ public final class PayloadValue implements Payload, SentStreams {
   public <T> T body(Class<T> type) {
     if (body instanceof JsonText text && !type.isAssignableFrom(text.isObject() ? JsonObject.class : JsonArray.class)
         && (tree == null || tree.equals(text.tree()))) {
-      return type.cast(JsonValues.fromValue(text, type)); // only the text has the zeros of 12.30
+      return type.cast(convert(text, type)); // only the text has the zeros of 12.30
     }
     Object value = body();
-    return type.cast(value == null || type.isInstance(value) ? value : JsonValues.fromValue(value, type));
+    return type.cast(value == null || type.isInstance(value) ? value : convert(value, type));
+  }
+
+  private Object convert(Object json, Class<?> type) {
+    try {
+      return JsonValues.fromValue(json, type, reading);
+    } catch (IllegalArgumentException e) {
+      throw reading == JsonReading.REQUEST ? new UnreadableBody(e) : e;
+    }
+  }
+
+  /** Sets where the payload comes from, which decides what {@link #body(Class)} refuses. */
+  public void setReading(JsonReading origin) {
+    reading = origin;
+  }
+
+  /** Has the body of a copy read as that of its original, and returns the copy. */
+  public static Payload readAlike(Payload copy, Payload original) {
+    if (original instanceof PayloadValue known) {
+      ((PayloadValue) copy).reading = known.reading;
+    }
+    return copy;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.borough.Question;
 import io.borough.StartedTask;
 import io.borough.TaskResult;
 import io.borough.Turn;
+import io.borough.codec.Codec;
 import io.borough.impl.codec.LostFields;
 import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.encoding.JsonText;
@@ -377,6 +378,17 @@ public final class DescribedCall<R> {
    */
   public void warn(String doubt) {
     ValueWarnings.warn("A call of " + recorded.service().type().getSimpleName() + "." + method + ": " + doubt);
+  }
+
+  /**
+   * Returns the codec with which a run reads its input, its result or a signal, as their declarations do in a turn.
+   *
+   * @param codec of the declared value
+   * @param <T> the value's type
+   * @return a codec with the same bytes
+   */
+  public static <T> Codec<T> asDeclared(Codec<T> codec) {
+    return new DeclaredCodec<>(codec);
   }
 
   /**

@@ -19,7 +19,7 @@ public record Difference(Kind kind, String pattern, String name, String place, S
   public enum Kind {
     /** Stored values or rows would be misread, or not be read. */
     MISREADS_STATE,
-    /** Calls between old and new code would be misread without a failure, whether they are pending or live. */
+    /** Calls between old and new code would be misread, whether they are pending or live, or live ones refused. */
     MISREADS_CALLS,
     /** Older code of the same version would lose or misread what the new code stores. */
     NEEDS_VERSION,

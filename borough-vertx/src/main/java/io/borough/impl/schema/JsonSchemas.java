@@ -23,6 +23,8 @@ import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.RawSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.borough.impl.codec.fields.FieldNulls;
+import io.borough.impl.codec.fields.NullRule;
 import io.borough.impl.codec.sealed.SealedTypes;
 import io.borough.impl.schema.JsonShapes.Source;
 import io.borough.impl.schema.SchemaComponents.Direction;
@@ -210,17 +212,45 @@ final class JsonSchemas {
 
   private JsonObject field(BeanProperty field, Direction direction) {
     JsonObject schema = of(field.getType(), field, direction);
-    return field.getType().isPrimitive() || refusesNull(field) ? schema : orNull(schema);
+    NullRule nulls = field.getMember() == null ? NullRule.NONE : FieldNulls.of(
+        mapper.getDeserializationConfig().introspect(mapper.constructType(field.getMember().getDeclaringClass())),
+        field);
+    narrowItems(schema, nulls);
+    return field.getType().isPrimitive() || refusesNull(field) || nulls.forbids(0) ? schema : orNull(schema);
+  }
+
+  /** Takes null from the items of a container's schema, at each level where a rule forbids it. */
+  static void narrowItems(JsonObject schema, NullRule nulls) {
+    JsonObject container = schema;
+    for (int level = 1; container != null && !container.containsKey("properties"); level++) {
+      String part = container.containsKey("items") ? "items" : "additionalProperties";
+      JsonObject items = container.getValue(part) instanceof JsonObject found ? found : null;
+      if (items != null && nulls.forbids(level)) {
+        items = withoutNull(items);
+        container.put(part, items);
+      }
+      container = items;
+    }
+  }
+
+  /** Undoes {@link #orNull}. */
+  private static JsonObject withoutNull(JsonObject schema) {
+    if (schema.getValue("type") instanceof JsonArray types && types.size() == 2 && types.contains("null")) {
+      return new JsonObject().mergeIn(schema).put("type", types.getValue(0));
+    }
+    return !schema.containsKey("anyOf") ? schema : anyOf(schema.getJsonArray("anyOf").stream()
+        .map(JsonObject.class::cast).filter(each -> !"null".equals(each.getValue("type"))).toList());
   }
 
   private static boolean refusesNull(BeanProperty field) {
     return Optional.ofNullable(field.getMetadata()).map(PropertyMetadata::getValueNulls).orElse(null) == Nulls.FAIL;
   }
 
-  /** An argument may lack a field, unless Jackson insists on it. */
+  /** An argument may lack a field, unless Jackson or Borough insists on it. */
   private JsonObject read(Source source, Fields fields) {
     Map<String, Object> properties = new TreeMap<>();
     Set<String> required = new TreeSet<>(fields.required());
+    required.addAll(fields.demanded());
     source.parts().forEach((name, part) -> {
       properties.put(name, field(part, Direction.ARGUMENT));
       if (part instanceof CreatorProperty && refusesNull(part)) {

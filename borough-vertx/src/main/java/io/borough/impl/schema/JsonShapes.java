@@ -32,6 +32,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.fields.ExpectedFields;
 import io.borough.impl.codec.sealed.SealedTypes;
 import io.borough.impl.schema.Shape.Cases;
 import io.borough.impl.schema.Shape.Constants;
@@ -300,8 +301,17 @@ final class JsonShapes {
     return named(source, new TreeSet<>(names) + " without " + ignoredOf(type, field), place, name -> {
       Fields fields = new Fields(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
       addFields(fields, source, bean, field, NameTransformer.NOP, name);
+      fields.demanded().addAll(demandedBy(bean, field));
       return fields;
     });
+  }
+
+  private List<String> demandedBy(BeanDeserializerBase bean, BeanProperty field) {
+    try {
+      return new ExpectedFields(mapper, reading, bean, field).required();
+    } catch (JsonMappingException e) { // no request with this class is read at all
+      return List.of();
+    }
   }
 
   private List<SettableBeanProperty> propertiesOf(BeanDeserializerBase bean, BeanProperty field) {

@@ -60,7 +60,7 @@ public final class OldForms {
       if (state.keys() != null) {
         state.keys().decode(key.copy());
       }
-      state.values().decode(entry.value().copy());
+      StateCodecs.decodeDeclared(state.values(), entry.value().copy());
       problem = lossesOf(state, entry.value()).stream()
           .filter(loss -> !readsItself(state.values(), entry.value(), jsonOf(state, entry.value()), loss))
           .map(loss -> loss + ". " + loss.remedy() + ". Or convert it in migrateState").findFirst().orElse(null);
@@ -80,7 +80,7 @@ public final class OldForms {
 
   /** Returns what a codec writes of a value that it has read, or null if it fails. */
   static <T> Buffer rewritten(Codec<T> codec, Buffer value) {
-    return tryOn(value, bytes -> codec.encode(codec.decode(bytes)));
+    return tryOn(value, bytes -> codec.encode(StateCodecs.decodeDeclared(codec, bytes)));
   }
 
   private List<Loss> lossesOf(DeclaredState state, Buffer value) {

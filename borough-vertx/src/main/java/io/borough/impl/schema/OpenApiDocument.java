@@ -3,6 +3,7 @@ package io.borough.impl.schema;
 import io.borough.AddedParameter;
 import io.borough.Shared;
 import io.borough.impl.codec.OptionalTypes;
+import io.borough.impl.codec.fields.NullRule;
 import io.borough.impl.schema.SchemaComponents.Direction;
 import io.borough.impl.service.ActorCalls;
 import io.borough.impl.service.ActorCalls.ServedMethod;
@@ -91,13 +92,15 @@ public final class OpenApiDocument {
     return operation.put("responses", responses(overloads));
   }
 
-  /** Offers null only where the interface suggests it: for an optional value, and for an added parameter. */
+  /** Offers null only where the interface suggests it: for an optional, nullable or added parameter. */
   private JsonObject arguments(ServedMethod method) {
     Parameter[] parameters = method.declaration().getParameters();
     List<JsonObject> items = new ArrayList<>();
     for (Type type : method.arguments()) {
       JsonObject schema = schemas.of(type, Direction.ARGUMENT);
-      boolean optional = OptionalTypes.includes(rawOf(type))
+      NullRule nulls = NullRule.of(parameters[items.size()], type);
+      JsonSchemas.narrowItems(schema, nulls);
+      boolean optional = OptionalTypes.includes(rawOf(type)) || nulls.isNullable()
           || parameters[items.size()].isAnnotationPresent(AddedParameter.class);
       items.add(optional ? JsonSchemas.orNull(schema) : schema);
     }

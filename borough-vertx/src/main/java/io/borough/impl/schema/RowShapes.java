@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Compares a row of a view or a feed with the type that reads it, since no schema says which type has written it. A
+ * Compares a row of a view with the type that reads it, since no schema says which type has written it. A
  * reader may take a part of a row, and have optional fields. So a field that the row lacks needs a further reason to
  * count as renamed, such as a similar name.
  *
@@ -34,12 +34,6 @@ public final class RowShapes {
     ActorSchema reader = type == Buffer.class || type == String.class ? ActorSchema.EMPTY : readerOf(type);
     return reader.types().isEmpty() ? null : lossOf(reader, StateCodecs.ofErased(type), value, field ->
         RowTypes.makesRows(type) || field instanceof Simple simple && ShapeComparison.isPrimitive(simple.name()));
-  }
-
-  /** Returns what a codec loses of a feed's value that it has decoded, or null. */
-  public static Loss lossOf(Codec<?> codec, Buffer value) {
-    ActorSchema reader = readerOf(codec);
-    return reader.types().isEmpty() ? null : lossOf(reader, codec, value, field -> false);
   }
 
   private static Loss lossOf(ActorSchema reader, Codec<?> codec, Buffer value, Predicate<Shape> required) {

@@ -3,6 +3,7 @@ package io.borough.impl.schema;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** The form in which a type is stored or sent. The names of the application's classes are no part of it. */
 public sealed interface Shape {
@@ -38,9 +39,27 @@ public sealed interface Shape {
    * @param aliases further names that are read, each with its field
    * @param required the fields without which the object is not read
    * @param ignored the names that {@code @JsonIgnoreProperties} lists
+   * @param demanded the fields without which a request is refused. Only running code knows them: they are not stored or
+   *     compared
    */
   record Fields(Map<String, Shape> fields, Map<String, String> aliases, Set<String> required,
-      Set<String> ignored) implements Shape {}
+      Set<String> ignored, Set<String> demanded) implements Shape {
+    /** Creates the shape of a class whose code is not at hand, or has not been asked yet. */
+    public Fields(Map<String, Shape> fields, Map<String, String> aliases, Set<String> required, Set<String> ignored) {
+      this(fields, aliases, required, ignored, new TreeSet<>());
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Fields that && fields.equals(that.fields) && aliases.equals(that.aliases)
+          && required.equals(that.required) && ignored.equals(that.ignored);
+    }
+
+    @Override
+    public int hashCode() {
+      return fields.hashCode();
+    }
+  }
 
   /** Components that are stored by position. Their names only reveal that two have changed places. */
   record Tuple(List<String> names, List<Shape> components) implements Shape {}

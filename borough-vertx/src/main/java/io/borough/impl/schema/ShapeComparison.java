@@ -33,6 +33,8 @@ public final class ShapeComparison {
     EXTENDED,
     /** Old data is read, and older code reads new data without a failure, but loses a part of it. */
     LOSSY,
+    /** Stored calls are read, and the requests of older callers are refused. Only for arguments. */
+    REQUIRED,
     /** Old data is read, and older code misses a part of new data. */
     REDUCED,
     /** A field is gone, and its class says so. */
@@ -74,6 +76,7 @@ public final class ShapeComparison {
   private final boolean ordered; // the bytes are those of Codec.ordered, and no JSON
   private final Set<List<Shape>> visited = new HashSet<>();
   private final List<Finding> findings = new ArrayList<>();
+  private boolean requested; // whether the data is an argument, which a request must give completely
 
   private ShapeComparison(ActorSchema older, ActorSchema newer, boolean ordered) {
     this.older = older;
@@ -84,6 +87,14 @@ public final class ShapeComparison {
   /** Compares a shape of one schema with a shape of a newer one. A type that occurs twice is reported once. */
   public static List<Finding> of(ActorSchema older, Shape written, ActorSchema newer, Shape read) {
     ShapeComparison comparison = new ShapeComparison(older, newer, is(written, Container.ORDERED));
+    comparison.compare(written, read, "");
+    return comparison.findings;
+  }
+
+  /** Compares the shapes of a method's argument, of which a request must have each required field. */
+  public static List<Finding> ofArgument(ActorSchema older, Shape written, ActorSchema newer, Shape read) {
+    ShapeComparison comparison = new ShapeComparison(older, newer, false);
+    comparison.requested = true;
     comparison.compare(written, read, "");
     return comparison.findings;
   }
@@ -220,6 +231,11 @@ public final class ShapeComparison {
       String reader = readerOf(now, name);
       if (reader != null) {
         compare(shape, now.fields().get(reader), path + "." + name);
+        if (requested && now.demanded().contains(reader) && shape instanceof Simple boxed
+            && PRIMITIVES.containsKey(boxed.name()) && now.fields().get(reader) instanceof Simple plain
+            && isPrimitive(plain.name())) {
+          addRequired(path, reader);
+        }
         if (!name.equals(reader) && was.fields().keySet().stream()
             .anyMatch(other -> !other.equals(name) && reader.equals(readerOf(now, other)))) {
           add(Effect.MERGED, path, "the field " + name + " is read as " + reader + ", and so is another stored field,"
@@ -257,9 +273,18 @@ public final class ShapeComparison {
       if (now.required().contains(name)) {
         add(Effect.UNREADABLE, path, "the new field " + name + " is required", "Make it optional");
       } else if (findings.stream().noneMatch(each -> each.effect() == Effect.RENAMED && each.path().equals(path))) {
-        addLossy(path, "older code drops the new field " + name);
+        if (requested && now.demanded().contains(name)) {
+          addRequired(path, name);
+        } else {
+          addLossy(path, "older code drops the new field " + name);
+        }
       }
     }
+  }
+
+  private void addRequired(String path, String field) {
+    add(Effect.REQUIRED, path, "the field " + field + " is now required, so older callers that omit it are refused",
+        "Give it a @Nullable type that is not primitive, or make it an Optional");
   }
 
   /** Returns the field that reads a stored name, or null. */

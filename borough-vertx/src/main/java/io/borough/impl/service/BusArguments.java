@@ -3,6 +3,7 @@ package io.borough.impl.service;
 import com.fasterxml.jackson.core.JsonParser;
 import io.borough.Payload;
 import io.borough.impl.codec.BusTypes;
+import io.borough.impl.codec.fields.JsonReading;
 import io.borough.impl.codec.sealed.SealedTypes;
 import io.borough.impl.codec.sealed.Unions;
 import io.borough.impl.encoding.BodyCodec;
@@ -79,25 +80,28 @@ final class BusArguments {
       if (Set.copyOf(names).equals(fields.keySet())) {
         JsonText named = array(IntStream.range(0, names.size())
             .mapToObj(i -> argument(fields.get(names.get(i)), overload.types().get(i))).toList());
-        return overload == single && problem(named, single) != null && hasOnlyFieldsOf(single, json) ? json : named;
+        return overload == single && problem(named, single, JsonReading.SENT) != null && hasOnlyFieldsOf(single, json)
+            ? json : named;
       }
     }
-    String problem = single == null ? "" : problem(json, single);
+    boolean readable = single != null && problem(json, single, JsonReading.SENT) == null;
     // Fields under unknown names would pass as an argument whose own fields are missing.
-    if (problem == null && (hasOnlyFieldsOf(single, json) || (fields.size() != 1 ? !dropsArgument(single, json)
+    if (readable && (hasOnlyFieldsOf(single, json) || (fields.size() != 1 ? !dropsArgument(single, json)
         : single.hasNames() && keepsFields(single, json)))) {
       return json;
     }
+    String lack = single == null ? null : problem(json, single, JsonReading.REQUEST);
     throw new IllegalArgumentException("the body has the fields " + fields.keySet() + ", and "
         + (overloads.stream().allMatch(Overload::hasNames) ? "the parameters are "
             + overloads.stream().map(each -> each.names().toString()).collect(Collectors.joining(" or "))
             : "the parameters have no names: compile the interface with -parameters, or send a JSON array")
-        + (problem == null || problem.isEmpty() ? "" : "; as the only argument: " + problem));
+        + (lack == null ? "" : "; as the only argument: " + lack));
   }
 
   /** Returns whether an object is a value of the parameter's class, which declares each of the object's fields. */
   private static boolean hasOnlyFieldsOf(Overload single, JsonText json) {
-    return declaredFields(single).containsAll(((JsonObject) json.tree()).fieldNames()) && problem(json, single) == null;
+    return declaredFields(single).containsAll(((JsonObject) json.tree()).fieldNames())
+        && problem(json, single, JsonReading.SENT) == null;
   }
 
   private static Set<String> declaredFields(Overload single) {
@@ -159,9 +163,9 @@ final class BusArguments {
   }
 
   /** Returns why JSON does not have the only argument of a method, or null. */
-  private static String problem(JsonText arguments, Overload single) {
+  private static String problem(JsonText arguments, Overload single, JsonReading reading) {
     try {
-      JsonValues.fromBody(arguments, single.types().get(0));
+      JsonValues.fromBody(arguments, new Type[] {single.types().get(0)}, reading, null);
       return null;
     } catch (RuntimeException e) { // also whatever the constructor of the argument's class throws
       return Failures.messageOf(e);

@@ -48,24 +48,35 @@ final class GeneratedCall {
    * @return null if no generated handler takes the method or the body
    * @throws HandlerException when the body does not have the arguments
    */
-  static GeneratedCall read(Class<?> service, Method method, Payload request) {
+  static GeneratedCall read(Class<?> service, ServiceOperation operation, Payload request) {
+    Method method = operation.method();
     Generated generated = GeneratedHandlers.of(service, method);
     Object body = generated == null ? null : request.rawBody() == null ? new JsonObject() : request.body();
     if (!(body instanceof JsonObject fields)) {
       return null;
     }
     GeneratedCall call = new GeneratedCall(method);
+    AskedFields asked = new AskedFields(fields.copy().getMap());
     try {
       Vertx vertx = Vertx.currentContext().owner();
       generated.handler(vertx, (proxy, called, arguments) -> call.take(called, arguments))
-          .handle(call.new StandIn(new Fields(fields)));
+          .handle(call.new StandIn(new Fields(asked)));
     } catch (RuntimeException e) { // after the call, the handler of a @ProxyClose method misses its consumer
       if (call.arguments == null && !("Invalid action: " + method.getName()).equals(e.getMessage())) {
-        throw new HandlerException(400, "UNREADABLE_ARGUMENTS",
-            service.getSimpleName() + "." + method.getName() + ": " + Failures.messageOfDecoding(e));
+        String lack = asked.lackFor(operation);
+        throw unreadable(service, method, lack != null ? lack : Failures.messageOfDecoding(e));
       }
     }
+    String lack = call.arguments == null ? null : asked.lackFor(operation);
+    if (lack != null) {
+      throw unreadable(service, method, lack);
+    }
     return call.arguments == null ? null : call;
+  }
+
+  private static HandlerException unreadable(Class<?> service, Method method, String why) {
+    return new HandlerException(400, "UNREADABLE_ARGUMENTS",
+        service.getSimpleName() + "." + method.getName() + ": " + why);
   }
 
   /** The handler leaves the elements of some containers as they are, and JSON has no floats and no characters. */
@@ -126,8 +137,8 @@ final class GeneratedCall {
 
   /** The arguments as a local message has them. JSON has made text of the numbers that are not finite. */
   private static final class Fields extends JsonObject {
-    Fields(JsonObject fields) {
-      super(fields.copy().getMap());
+    Fields(AskedFields fields) {
+      super(fields);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.borough.Shared;
 import io.borough.error.ErrorCode;
 import io.borough.impl.codec.AsyncKind;
 import io.borough.impl.codec.DataObjects;
+import io.borough.impl.codec.fields.NullRule;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.error.Failures;
@@ -298,7 +299,11 @@ public final class ServiceInterface {
     }
     Arrays.stream(arguments).forEach(argument -> DataObjects.declare(argument, false));
     DataObjects.declare(result, true);
-    return new ServiceOperation(method, stored, method.isAnnotationPresent(Shared.class), awaited, arguments, result);
+    NullRule[] nulls = new NullRule[arguments.length];
+    Arrays.setAll(nulls, i -> NullRule.of(method.getParameters()[i], arguments[i])
+        .and(i < stored.required() ? NullRule.NONE : NullRule.NULLABLE));
+    return new ServiceOperation(method, stored, method.isAnnotationPresent(Shared.class), awaited, arguments, nulls,
+        result);
   }
 
   /** An application need not have the annotation at run time, and the generator allows no such method without it. */

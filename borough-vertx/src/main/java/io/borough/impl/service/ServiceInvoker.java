@@ -70,7 +70,7 @@ public final class ServiceInvoker {
     });
     String name = request.headers().get(ServiceActor.METHOD);
     return name == null || served.isInternal(name) ? null : served.overloadsOf(name).values().stream().distinct()
-        .map(operation -> GeneratedCall.read(served.type(), operation.method(), request)).filter(Objects::nonNull)
+        .map(operation -> GeneratedCall.read(served.type(), operation, request)).filter(Objects::nonNull)
         .findFirst().orElse(null);
   }
 
@@ -95,7 +95,7 @@ public final class ServiceInvoker {
           .map(each -> new BusArguments.Overload(each.getValue().method(),
               List.of(each.getValue().arguments()).subList(0, each.getKey()))).toList());
       operation = overloads.size() == 1 ? first : overloads.getOrDefault(JsonValues.count(body), first);
-      arguments = operation.stored().read(body, operation.arguments());
+      arguments = operation.read(body, stored);
     } catch (RuntimeException e) { // also whatever the constructor of an argument's class throws
       return Future.failedFuture(new HandlerException(400, "UNREADABLE_ARGUMENTS", type.getSimpleName() + "." + name
           + ": " + Failures.messageOfDecoding(e) + advice(request, overloads.keySet())));

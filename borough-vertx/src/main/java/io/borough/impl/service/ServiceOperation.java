@@ -4,6 +4,8 @@ import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.codec.fields.JsonReading;
+import io.borough.impl.codec.fields.NullRule;
 import io.borough.impl.error.Failures;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Method;
@@ -15,9 +17,15 @@ import java.util.List;
  * One method of a {@link ServiceInterface}. Thread: any.
  *
  * @param awaited whether the method returns its result without a future
+ * @param nulls where each argument of a request must not be null
  */
 public record ServiceOperation(Method method, StoredMethod stored, boolean shared, boolean awaited,
-    Type[] arguments, Type result) {
+    Type[] arguments, NullRule[] nulls, Type result) {
+  /** Returns the arguments of a call. Those of a request must be complete; a stored call is past correcting. */
+  Object[] read(Object body, boolean isStored) {
+    return isStored ? stored.read(body, arguments) : stored.read(body, arguments, JsonReading.REQUEST, nulls);
+  }
+
   boolean streams() {
     return StreamTypes.isStream(result);
   }

@@ -3,6 +3,8 @@ package io.borough.impl.service;
 import io.borough.AddedParameter;
 import io.borough.Internal;
 import io.borough.MethodName;
+import io.borough.impl.codec.fields.JsonReading;
+import io.borough.impl.codec.fields.NullRule;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
 import io.vertx.core.buffer.Buffer;
@@ -102,11 +104,17 @@ public record StoredMethod(String name, int required, boolean internal) {
 
   /** Returns all arguments of a call. Throws when the body does not have them. */
   public Object[] read(Object body, Type[] types) {
+    return read(body, types, JsonReading.SENT, null);
+  }
+
+  /** Returns them as a reading does, with the rule of each argument or with null for no rules. */
+  Object[] read(Object body, Type[] types, JsonReading reading, NullRule[] nulls) {
     if (required == types.length) {
-      return JsonValues.fromBody(body, types);
+      return JsonValues.fromBody(body, types, reading, nulls);
     }
     int count = meansNoArguments(body) ? 0 : Math.min(Math.max(JsonValues.count(body), required), types.length);
-    Object[] arguments = Arrays.copyOf(JsonValues.fromBody(body, Arrays.copyOf(types, count)), types.length);
+    Object[] arguments =
+        Arrays.copyOf(JsonValues.fromBody(body, Arrays.copyOf(types, count), reading, nulls), types.length);
     for (int i = count; i < types.length; i++) {
       Class<?> type = ServiceTypes.raw(types[i]);
       arguments[i] = EMPTY.stream().filter(empty -> empty.getClass() == type).findAny().orElse(null);

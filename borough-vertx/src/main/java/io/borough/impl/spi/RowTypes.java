@@ -6,10 +6,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** Connects the classes in which views' rows are written and read with their checks. Rows hold only bytes. */
+/** Connects the classes in which views' rows are written with their check. Rows hold only bytes. */
 public final class RowTypes {
   private static final ThreadLocal<Map<ViewRow, Typed>> MADE = new ThreadLocal<>();
   private static final ClassValue<AtomicBoolean> MAKES_ROWS = new ClassValue<>() {
@@ -18,7 +17,6 @@ public final class RowTypes {
       return new AtomicBoolean();
     }
   };
-  private static volatile BiConsumer<Class<?>, Buffer> readCheck = (type, value) -> { };
 
   /** A row with the classes that it was made of. */
   public record Typed(ViewRow row, Class<?> key, Class<?> value) {}
@@ -50,15 +48,5 @@ public final class RowTypes {
   /** Returns whether this process has made the value of a row of a class. */
   public static boolean makesRows(Class<?> type) {
     return MAKES_ROWS.get(type).get();
-  }
-
-  /** Sets what {@link #checkRead} does. The code that lists rows sets it, since the API cannot import that code. */
-  public static void setReadCheck(BiConsumer<Class<?>, Buffer> check) {
-    readCheck = check;
-  }
-
-  /** Warns when a class seems to misread the value of a row, and throws when that is certain. */
-  public static void checkRead(Class<?> type, Buffer value) {
-    readCheck.accept(type, value);
   }
 }

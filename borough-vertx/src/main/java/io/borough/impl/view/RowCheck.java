@@ -62,16 +62,8 @@ final class RowCheck {
     });
   }
 
-  /** Only lets {@link MisreadRows} know the proven losses, for a reader who may come before the view's follower. */
-  Future<Void> findProofs(ViewHead head) {
-    return compareSample(head, false, (row, made) -> {
-      proofOf(row, made);
-      return null;
-    }).mapEmpty();
-  }
-
   /** Returns whether the served rows are meant to be those of the declared function. */
-  boolean appliesTo(ViewHead head) {
+  private boolean appliesTo(ViewHead head) {
     return head != null && !head.isBuilding() && head.version() == declared.version()
         && head.scope().equals(declared.scope()) && host.options().getSchemaCheck().refuses();
   }
@@ -134,25 +126,7 @@ final class RowCheck {
   private static String problemOf(ViewPage.Row stored, List<Typed> made) {
     boolean hasKey = made.stream().anyMatch(each -> each.row().key().equals(stored.key()));
     String ofKey = hasKey ? null : ofAll(made, each -> keyProblem(each, stored.key()));
-    String problem =
-        ofKey != null ? ofKey : ofAll(candidatesFor(stored, made), each -> valueProblem(each, stored));
-    String proof = problem == null ? null : proofOf(stored, made);
-    return proof != null && ofKey == null ? MISREAD + proof : problem;
-  }
-
-  /** Notes and returns a loss of a stored row, if each row that may take its place has a value for the lost one. */
-  private static String proofOf(ViewPage.Row stored, List<Typed> made) {
-    List<Loss> losses = candidatesFor(stored, made).stream().map(each -> filledLoss(stored, each)).toList();
-    return losses.isEmpty() || losses.stream().anyMatch(Objects::isNull) ? null : MisreadRows.prove(losses.get(0));
-  }
-
-  private static Loss filledLoss(ViewPage.Row stored, Typed made) {
-    try {
-      Loss loss = RowShapes.lossOf(made.value(), stored.value());
-      return loss != null && loss.isFilledIn(made.row().value(), stored.value()) ? loss : null;
-    } catch (RuntimeException e) { // the row is no JSON, so no reader of that class gets a value
-      return null;
-    }
+    return ofKey != null ? ofKey : ofAll(candidatesFor(stored, made), each -> valueProblem(each, stored));
   }
 
   /** Returns the new rows that may take the place of a stored one. */
@@ -195,9 +169,7 @@ final class RowCheck {
     try {
       row.valueAs(made.value());
     } catch (IllegalArgumentException e) {
-      if (!(e instanceof MisreadRows.Refusal)) {
-        return Failures.messageOf(e);
-      }
+      return Failures.messageOf(e);
     }
     Loss loss = RowShapes.lossOf(made.value(), row.value());
     return loss == null ? null : loss.toString();

@@ -73,7 +73,6 @@ final class ViewClient implements View {
 
   private Future<ViewPage> read(Context context, ScanOptions options, Buffer after, Call call) {
     return new ViewWait(host, name, store, context, call.deadline).forRows(() -> views.keptVersion(name) > 0)
-        .compose(head -> views.checkRows(name, head, context, timeoutMs / 4).map(head))
         .compose(head -> serves(head, context, call).compose(served -> served ? page(head, options, after)
             : Future.<ViewPage>succeededFuture()))
         .compose(page -> page != null ? Future.succeededFuture(page) : read(context, options, after, call));

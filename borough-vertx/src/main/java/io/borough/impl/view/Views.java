@@ -6,7 +6,6 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.message.StatusMessages.KeeperLag;
-import io.borough.impl.spi.RowTypes;
 import io.borough.info.ViewInfo;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -39,23 +38,14 @@ public final class Views {
   private volatile Supplier<Future<?>> accepted = Future::succeededFuture;
   private volatile SourceForms forms = SourceForms.NONE;
 
-  static {
-    RowTypes.setReadCheck(MisreadRows::check);
-  }
-
   private record Declared(ViewDeclaration view, Supplier<String> node, AtomicBoolean resigned) {
     Declared renewed() {
       return new Declared(view, node, new AtomicBoolean());
     }
   }
 
-  /**
-   * The keepers of one start of the node. Only the context changes them.
-   *
-   * @param checks of each view's stored rows, which its first reader begins
-   */
-  private record Run(Context context, Map<String, ViewKeeper> keepers, RecentLags lags,
-      Map<String, Future<Void>> checks) {}
+  /** The keepers of one start of the node. Only the context changes them. */
+  private record Run(Context context, Map<String, ViewKeeper> keepers, RecentLags lags) {}
 
   /** The sums over the views that a node follows, for its metrics. */
   public record Totals(long following, long building, long stuck, long maxLagMs, long skipped) {}
@@ -169,34 +159,10 @@ public final class Views {
             .toList());
   }
 
-  /**
-   * Completes on the caller's context when this process knows whether its code misreads a view's rows. A node that has
-   * just started may be asked for rows before any follower has checked them. A slow check holds up no later read.
-   */
-  Future<Void> checkRows(String name, ViewHead head, Context caller, long waitMs) {
-    MisreadRows.learnFrom(head.failure());
-    Run now = run;
-    Declared own = declared.get(name);
-    Future<Void> checked = now == null || own == null ? Future.succeededFuture() : now.checks().get(name);
-    if (checked == null) {
-      RowCheck check = new RowCheck(now.context(), host, own.view());
-      if (!check.appliesTo(head)) {
-        return Future.succeededFuture();
-      }
-      Promise<Void> done = Promise.promise();
-      checked = Objects.requireNonNullElse(now.checks().putIfAbsent(name, done.future()), done.future());
-      if (checked == done.future()) {
-        CallerContext.runLater(now.context(),
-            () -> RecentLags.orNull(check.findProofs(head), now.context(), waitMs).onComplete(done));
-      }
-    }
-    return RecentLags.orNull(checked, caller, waitMs);
-  }
-
   /** Begins to keep the declared views. The node can send calls. */
   public synchronized void open(Vertx vertx) {
     Context context = CallerContext.ofNode(vertx);
-    run = new Run(context, new ConcurrentHashMap<>(), new RecentLags(host, context), new ConcurrentHashMap<>());
+    run = new Run(context, new ConcurrentHashMap<>(), new RecentLags(host, context));
     declared.replaceAll((name, each) -> each.renewed());
     declared.values().forEach(each -> keep(run, each));
   }

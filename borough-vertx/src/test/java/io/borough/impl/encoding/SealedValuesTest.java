@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -255,13 +254,13 @@ class SealedValuesTest {
 
   record Phone(@JsonValue String digits) implements Contact {}
 
-  record Letter(@JsonIgnoreProperties("cents") Object enclosed, @JsonProperty("kind") String type) implements Contact {}
+  record Letter(@JsonProperty("kind") String type) implements Contact {}
 
   @Test
   void aVariantKeepsItsOwnAnnotations() {
     stores(Codec.of(Contact.class), new Phone("12"), "['Phone','12']");
-    assertThat(Codec.of(Contact.class).encode(new Letter(ACTIVE, "a")).toJsonObject())
-        .isEqualTo(JsonObject.of("type", "Letter", "kind", "a", "enclosed", JsonObject.of("type", "Active")));
+    assertThat(Codec.of(Contact.class).encode(new Letter("a")).toJsonObject())
+        .isEqualTo(JsonObject.of("type", "Letter", "kind", "a"));
   }
 
   @Test

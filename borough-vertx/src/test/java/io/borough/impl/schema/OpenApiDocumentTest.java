@@ -26,7 +26,7 @@ class OpenApiDocumentTest {
 
   enum Size { S, M }
 
-  record Item(int count) {}
+  record Item(Integer count) {}
 
   record Strict(@JsonProperty(required = true) Size size) {}
 

@@ -325,12 +325,11 @@ class ExposedAddressTest {
   }
 
   @Test
-  void anUnknownFieldWithAnotherKindOfObjectIsIgnored() {
+  void anUnknownFieldIsIgnoredOnlyBesideAllDeclaredOnes() {
     JsonObject other = JsonObject.of("id", 1);
     assertThat(Json.encode(ask("forms", JsonObject.of("x", 1, "y", 2, "point", other), action("flip"))))
         .isEqualTo(Json.encode(new Point(2, 1)));
-    assertThat(Json.encode(ask("forms", JsonObject.of("client", "web", "trace", other), action("flip"))))
-        .isEqualTo(Json.encode(new Point(0, 0)));
+    assertFails("forms", JsonObject.of("client", "web", "trace", other), action("flip"), 400, "lacks its x and y");
   }
 
   @Test

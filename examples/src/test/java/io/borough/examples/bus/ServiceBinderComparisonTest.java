@@ -118,6 +118,15 @@ class ServiceBinderComparisonTest {
   }
 
   @Test
+  void aCallWithoutAPrimitiveArgumentIsRefusedByName() {
+    serve("Echo");
+    DeliveryOptions refuse = new DeliveryOptions().addHeader("action", "refuse");
+
+    assertThat(refusalOf(vertx.eventBus().request("Echoproxies", JsonObject.of("status", 404), refuse)))
+        .contains("400", "field code");
+  }
+
+  @Test
   void noProxyReachesAnInternalMethod() {
     serve("Echo");
     for (Call call : List.of(new Call("wipe"), new Call("reset"))) {

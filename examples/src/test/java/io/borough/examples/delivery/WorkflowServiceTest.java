@@ -201,7 +201,7 @@ class WorkflowServiceTest {
   @CsvSource(delimiter = '|', textBlock = """
       text/plain  | ["tea"]                                        | null
       twice/plain | [21]                                           | 42
-      round/plain | [[{"address":"Mill Lane"},{"address":"Quay"}]] | ["Mill Lane","Quay"]
+      round/plain | [[{"address":"Mill Lane","grams":1},{"address":"Quay","grams":2}]] | ["Mill Lane","Quay"]
       round/empty | [[]]                                           | []
       """)
   void anInputMayBeAStringANumberOrAListAndAResultVoid(String partition, String body, String result) {

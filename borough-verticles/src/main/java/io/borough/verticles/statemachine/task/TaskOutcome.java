@@ -88,7 +88,7 @@ public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal fail
 
   /** Returns the outcome for the application. Throws when this node does not know the type of the result's body. */
   public TaskResult toResult(StoredTask task, String functionName) {
-    Payload payload = result == null ? Payload.of(null) : new PayloadStreams(null, null, 0).receive(result);
+    Payload payload = result == null ? Payload.of(null) : PayloadStreams.ofStored(result);
     inherited.forEach(header -> payload.headers().remove(header.name()));
     inherited.forEach(header -> payload.headers().add(header.name(), header.value()));
     HandlerException cause = failure == null ? null : failure.toException() instanceof HandlerException own ? own

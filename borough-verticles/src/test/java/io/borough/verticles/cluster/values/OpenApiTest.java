@@ -105,21 +105,22 @@ public class OpenApiTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      numbers   | 200 | {}
+      numbers   | 200 | {"count":0,"cents":0,"small":0,"weight":0}
       numbers   | 200 | {"count":-1,"cents":9007199254740993,"boxed":2,"small":3,"big":123456789012345678901234567890,\
       "amount":"12.30","weight":0.5,"ratio":1.5,"maybeInt":1,"maybeLong":2,"maybeDouble":2.5,"counts":[1]}
-      numbers   | 200 | {"weight":"NaN","ratio":"-Infinity","maybeDouble":"Infinity","boxed":null,"maybeInt":null}
+      numbers   | 200 | {"count":0,"cents":0,"small":0,\
+      "weight":"NaN","ratio":"-Infinity","maybeDouble":"Infinity","boxed":null,"maybeInt":null}
       times     | 200 | {}
       times     | 200 | {"instant":"2030-01-01T00:00:00.5Z","date":"2030-01-01","dateTime":"2030-01-01T00:00",\
       "time":"12:00","offset":"2030-01-01T00:00+01:00","offsetTime":"12:00Z","duration":"PT1.5S","period":"P1D",\
       "zoned":"2030-01-01T00:00+01:00[Europe/Berlin]","year":"2030","month":"2030-01","day":"--01-01","zone":"UTC",\
       "zoneOffset":"Z","old":1900000000000}
-      others    | 200 | {}
+      others    | 200 | {"paid":false,"letter":"a"}
       others    | 200 | {"paid":true,"letter":"a","text":"b","bytes":"-_8","buffer":"-_8","link":"a/b","colour":"blue",\
       "id":"123e4567-e89b-12d3-a456-426614174000","maybe":"c","colours":["RED"],"any":0.1234567890123456789012,\
       "byNumber":{"1":[{"width":1},null],"2":null},"node":[1],"object":{"a":null},"array":[{}],"sized":{"width":2},\
-      "figures":[{"kind":"circle"},null]}
-      annotated | 200 | {"first_name":"Ada"}
+      "figures":[{"kind":"circle","radius":1},null]}
+      annotated | 200 | {"first_name":"Ada","id":"0","count":"0"}
       annotated | 200 | {"first_name":"Ada","note":"n","id":"7","count":"8","code":"c","level":1,"point":[1,2],\
       "wrapped":{"gift":{"price":3}}}
       unwrapped | 200 | {"box_width":1}
@@ -151,11 +152,12 @@ public class OpenApiTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      numbers   | {"count":null}
-      numbers   | {"count":1.5}
-      others    | {"colour":"BLUE"}
-      annotated | {}
-      annotated | {"first_name":null}
+      numbers   | {"count":null,"cents":0,"small":0,"weight":0}
+      numbers   | {"count":1.5,"cents":0,"small":0,"weight":0}
+      numbers   | {"cents":0,"small":0,"weight":0}
+      others    | {"colour":"BLUE","paid":false,"letter":"a"}
+      annotated | {"id":"0","count":"0"}
+      annotated | {"first_name":null,"id":"0","count":"0"}
       figure    | {"radius":1}
       figure    | {"kind":"square"}
       add       | []

@@ -150,12 +150,12 @@ public class ServiceValuesTest {
       {"amount":99999999999999.99}                               | amount=99999999999999.99,
       {"amount":12.30}                                           | amount=12.30,
       {"amount":"12.30"}                                         | amount=12.30,
-      {"event":{"amount":99999999999999.990,"type":"sale"}}      | amount=99999999999999.990,
+      {"event":{"amount":99999999999999.990,"count":0,"type":"sale"}} | amount=99999999999999.990,
       {"event":{"type":"sale","count":2,"type":"sale"}}          | count=2]
       {"big":1e30}                                               | big=1000000000000000000000000000000,
       {"cents":1e18}                                             | cents=1000000000000000000,
       {"count":2.0,"cents":"9007199254740993"}                   | count=2, cents=9007199254740993,
-      {"boxed":null,"misspelt":1.5}                              | count=0, cents=0, boxed=null,
+      {"boxed":null}                                             | count=0, cents=0, boxed=null,
       {"ratio":"NaN","weight":-0.0}                              | ratio=NaN, weight=-0.0,
       {"ratio":1.00000017881393421514957253748434595763683319091796875001} | ratio=1.0000001,
       {"bytes":"-_8"}                                            | ] 64511
@@ -165,9 +165,17 @@ public class ServiceValuesTest {
       {"json":{"a":99999999999999.99}}                           | :99999999999999.99}
       """)
   void whatHttpClientsSendArrivesExactly(String json, String shown) {
-    Answer answer = node.call(Desk.class, "show", json);
+    Answer answer = node.call(Desk.class, "show", completed(json));
     assertThat(answer.body()).contains(shown);
     assertThat(answer.status()).isEqualTo(200);
+  }
+
+  /** Appends the primitives of {@link Fields} that an object lacks, and leaves its text as it is. */
+  private static String completed(String json) {
+    JsonObject lacking =
+        JsonObject.of("count", 0, "cents", 0, "small", 0, "ratio", 0, "weight", 0, "paid", false, "letter", "a");
+    new JsonObject(json).fieldNames().forEach(lacking::remove);
+    return json.substring(0, json.length() - 1) + "," + lacking.encode().substring(1);
   }
 
   @ParameterizedTest
@@ -180,7 +188,7 @@ public class ServiceValuesTest {
       "{\"byByte\":{\"200\":\"a\"}}", "{\"event\":{\"count\":1.9,\"type\":\"sale\"}}",
       "{\"cents\":9223372036854775808.0}"})
   void aValueThatItsTypeCannotHoldIsRefusedAsAnArgument(String json) {
-    Answer answer = node.call(Desk.class, "show", json);
+    Answer answer = node.call(Desk.class, "show", completed(json));
     assertThat(answer.body()).contains("UNREADABLE_ARGUMENTS", "Desk.show");
     assertThat(answer.status()).isEqualTo(400);
   }
@@ -253,7 +261,7 @@ public class ServiceValuesTest {
 
   @Test
   void aBodyIsReadAsAClassFromItsText() {
-    assertThat(node.post("sale", "{\"type\":\"sale\",\"amount\":12.30}", "Content-Type", JSON).body())
+    assertThat(node.post("sale", "{\"type\":\"sale\",\"amount\":12.30,\"count\":0}", "Content-Type", JSON).body())
         .isEqualTo("Sale[amount=12.30, count=0]");
   }
 
@@ -276,7 +284,7 @@ public class ServiceValuesTest {
   @Test
   void aServiceIsCalledByPlainCurl() {
     String form = "application/x-www-form-urlencoded";
-    assertThat(node.post("Desk", "{\"count\":7}", "Borough-Method", "show", "Content-Type", form).body())
+    assertThat(node.post("Desk", completed("{\"count\":7}"), "Borough-Method", "show", "Content-Type", form).body())
         .contains("count=7");
     for (String nothing : List.of("", "{}")) {
       assertThat(node.post("Desk", nothing, "Borough-Method", "ping", "Content-Type", form).body()).contains("pong");

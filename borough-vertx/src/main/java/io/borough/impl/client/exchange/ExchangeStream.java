@@ -11,6 +11,7 @@ import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Environment;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.routing.Breaks;
+import io.borough.impl.codec.fields.JsonReading;
 import io.borough.impl.error.Failures;
 import io.borough.impl.flow.IdleReset;
 import io.borough.impl.flow.PullStream;
@@ -487,7 +488,8 @@ final class ExchangeStream<I, A> extends PullStream<A, Exchange<I, A>> implement
         return;
       }
       try {
-        answers.add(new Answer<>(JsonLines.item(line.bytes(), answerType), line.bytes().length()));
+        answers.add(new Answer<>(JsonLines.item(line.bytes(), answerType, JsonReading.SENT_UNSEEN),
+            line.bytes().length()));
       } catch (RuntimeException e) { // also whatever the constructor of the answer's class throws
         finish(ErrorCode.UNREADABLE_REPLY.failure(
             "answer " + items.firstNumber() + " of " + name() + " cannot be read: " + Failures.messageOf(e), e));

@@ -9,11 +9,8 @@ import io.borough.TypedChange;
 import io.borough.TypedChangeStream;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.encoding.StateCodecs;
 import io.borough.impl.error.Failures;
-import io.borough.impl.schema.Loss;
-import io.borough.impl.schema.RowShapes;
 import io.borough.impl.service.ActorCalls;
 import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.vertx.core.buffer.Buffer;
@@ -115,17 +112,12 @@ public final class DeclaredFeed<K, V> {
 
   private <T> T decode(Codec<T> codec, Buffer bytes, Change change) {
     try {
-      T decoded = Objects.requireNonNull(codec.decode(bytes), "the codec has returned null");
-      Loss loss = RowShapes.lossOf(codec, bytes);
-      if (loss != null) {
-        ValueWarnings.report("the feed of " + description + " may have met a renamed field: " + loss + ". "
-            + loss.remedy() + ". Or run \"borough migrate\" first.");
-      }
-      return decoded;
+      return Objects.requireNonNull(codec.decode(bytes), "the codec has returned null");
     } catch (RuntimeException e) { // also anything that a user's codec throws
       String row = keys == null ? "" : ", at " + StateCodecs.describeKey(keys, withinTable(change.key()));
       throw ErrorCode.INVALID_ARGUMENT.failure(description + " of partition " + change.partition()
-          + " has stored bytes that cannot be decoded" + row + ": " + Failures.messageOf(e), e);
+          + " has stored bytes that cannot be decoded" + row + ": " + Failures.messageOf(e)
+          + ". If a migration converts such entries, run \"borough migrate\" first", e);
     }
   }
 }

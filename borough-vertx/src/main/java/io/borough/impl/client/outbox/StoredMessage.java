@@ -122,7 +122,7 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
 
   /** Decodes one of a message's payloads. Throws when this node does not know the type of its body. */
   public static Payload decode(PayloadParts parts) {
-    return new PayloadStreams(null, null, 0).receive(parts);
+    return PayloadStreams.ofStored(parts);
   }
 
   /** Decodes a payload for a list, which one message must not break: a body that cannot be decoded stays bytes. */

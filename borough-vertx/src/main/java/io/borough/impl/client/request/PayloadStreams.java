@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.codec.BusTypes;
+import io.borough.impl.codec.fields.JsonReading;
 import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.encoding.JsonDepth;
 import io.borough.impl.flow.Sources;
@@ -162,6 +163,7 @@ public final class PayloadStreams {
   /** Decodes a request. With an idle timeout, the progress of its streams moves the deadline of its call. */
   public Payload receive(HandlerRequest request, Inbound<?> call) {
     Payload payload = receive(request.payload());
+    ((PayloadValue) payload).setReading(JsonReading.REQUEST);
     answersBus = payload.headers().contains(BusTypes.CALL);
     answersRecord = answersBus && payload.headers().getAll(BusTypes.CALL).contains(BusTypes.RECORDS);
     received.forEach(InboundStream::failOnUndeploy);
@@ -190,6 +192,13 @@ public final class PayloadStreams {
   public void failOnThrow(Context own, ReaderFault.Call call) {
     readerFault = new ReaderFault(own, received, sent, call);
     UncaughtInReaders.listen(own, readerFault);
+  }
+
+  /** Decodes the payload of a message, a timer or a task. Nobody can correct it, so no field counts as missing. */
+  public static Payload ofStored(PayloadParts parts) {
+    Payload payload = new PayloadStreams(null, null, 0).receive(parts);
+    ((PayloadValue) payload).setReading(JsonReading.SENT);
+    return payload;
   }
 
   /** Decodes a payload that the other side sent. Its streams are paused. */

@@ -98,7 +98,7 @@ public final class TaskRules {
 
   /** Decodes an input. Throws when this node does not know the type of its body. */
   public static Payload decodeInput(Buffer stored) {
-    return new PayloadStreams(null, null, 0).receive(partsOfInput(stored));
+    return PayloadStreams.ofStored(partsOfInput(stored));
   }
 
   public static PayloadParts partsOfInput(Buffer stored) {

@@ -3,6 +3,7 @@ package io.borough.workflows.impl.engine;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.Signal;
 import io.borough.workflows.impl.inferred.InferredRun;
 import java.lang.invoke.MethodType;
@@ -31,14 +32,14 @@ public record WorkflowCode<I, R>(Stored<I> input, Stored<R> result, BiFunction<R
   /** A declared value, with a codec that needs no turn. */
   public record Stored<T>(ValueDeclaration<T> value, Codec<T> codec, Class<?> type) {
     public static <T> Stored<T> of(String name, Class<T> type) {
-      return new Stored<>(ValueDeclaration.of(name, type, null), Codec.of(type),
+      return new Stored<>(ValueDeclaration.of(name, type, null), DescribedCall.asDeclared(Codec.of(type)),
           MethodType.methodType(type).wrap().returnType());
     }
 
     public static <T> Stored<T> of(String name, TypeReference<T> type) {
       Codec<T> codec = Codec.generic(type);
       Type raw = type.getType() instanceof ParameterizedType generic ? generic.getRawType() : type.getType();
-      return new Stored<>(ValueDeclaration.of(name, codec, null), codec,
+      return new Stored<>(ValueDeclaration.of(name, codec, null), DescribedCall.asDeclared(codec),
           raw instanceof Class<?> known ? known : Object.class);
     }
 

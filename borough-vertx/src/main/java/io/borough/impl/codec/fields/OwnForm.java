@@ -1,0 +1,161 @@
+package io.borough.impl.codec.fields;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
+import com.fasterxml.jackson.databind.deser.CreatorProperty;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.ser.PropertyWriter;
+import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import io.vertx.core.json.jackson.DatabindCodec;
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** What a class writes and sets by itself. Its own JSON is never refused, so this limits what it can require. */
+final class OwnForm {
+  private final SerializationConfig writing;
+  private final BeanDescription read; // of the builder, if the class has one
+  private final BeanDescription written;
+  private final Map<String, PropertyWriter> writers = new HashMap<>();
+  private final boolean custom; // whether a serializer of the application decides on the fields
+  private final Object fresh; // an object on which no setter was called, or null
+
+  OwnForm(ObjectMapper mapper, DeserializationContext context, BeanDeserializerBase bean, BeanDescription read) {
+    this.writing = mapper.getSerializationConfig();
+    this.read = read;
+    this.written = writing.introspect(bean instanceof BuilderBasedDeserializer ? builtBy(read) : read.getType());
+    JsonSerializer<?> writer = writerOf(mapper, type());
+    if (writer instanceof BeanSerializerBase fields) {
+      fields.properties().forEachRemaining(each -> writers.put(each.getName(), each));
+    }
+    this.custom = writer != null && !(writer instanceof BeanSerializerBase || writer instanceof UnknownSerializer);
+    this.fresh = freshOf(context, bean);
+  }
+
+  private JavaType builtBy(BeanDescription builder) {
+    JsonPOJOBuilder.Value names = builder.findPOJOBuilderConfig();
+    AnnotatedMethod build =
+        builder.findMethod(names == null ? JsonPOJOBuilder.DEFAULT_BUILD_METHOD : names.buildMethodName, null);
+    return build == null ? builder.getType() : build.getType();
+  }
+
+  /** Returns null for a class that can only be read. */
+  private static JsonSerializer<?> writerOf(ObjectMapper mapper, JavaType type) {
+    try {
+      return mapper.getSerializerProviderInstance().findValueSerializer(mapper.getTypeFactory()
+          .constructType(type.getRawClass()));
+    } catch (JsonMappingException e) {
+      return null;
+    }
+  }
+
+  private static Object freshOf(DeserializationContext context, BeanDeserializerBase bean) {
+    try {
+      return bean.getValueInstantiator().canCreateUsingDefault()
+          ? bean.getValueInstantiator().createUsingDefault(context) : null;
+    } catch (IOException e) { // the reader reports that
+      return null;
+    }
+  }
+
+  JavaType type() {
+    return written.getType();
+  }
+
+  AnnotatedClass classInfo() {
+    return written.getClassInfo();
+  }
+
+  /** Returns whether the names that the class writes are not known. */
+  boolean hasAnyNames() {
+    AnnotationIntrospector annotations = writing.getAnnotationIntrospector();
+    return custom || writers.values().stream().map(PropertyWriter::getMember).filter(Objects::nonNull)
+        .anyMatch(member -> Boolean.TRUE.equals(annotations.hasAnyGetter(member))
+            || annotations.findUnwrappingNameTransformer(member) != null
+                && read.findProperties().stream().noneMatch(each -> each.couldDeserialize()
+                    && annotations.findUnwrappingNameTransformer(each.getPrimaryMember()) != null))
+        || !writers.isEmpty() && written.findAnyGetter() != null;
+  }
+
+  /** Returns the names that the class writes, and those that plain Jackson, and so an earlier release, wrote. */
+  Set<String> names() {
+    Set<String> names = new HashSet<>(writers.keySet());
+    if (!writers.isEmpty()) {
+      DatabindCodec.mapper().getSerializationConfig().introspect(type()).findProperties()
+          .forEach(each -> names.add(each.getName()));
+    }
+    return names;
+  }
+
+  NullRule nullsOf(SettableBeanProperty field) {
+    PropertyWriter writer = writers.get(field.getName());
+    return FieldNulls.of(read, field).and(writer == null ? NullRule.NONE : FieldNulls.of(writer.getMember()));
+  }
+
+  /** Returns whether a field is primitive or non-null, is always written, and has no value of its own. */
+  boolean requires(SettableBeanProperty field, NullRule nulls) {
+    return (field.getType().isPrimitive() ? !nulls.isNullable() : nulls.forbids(0)) && !mayOmit(field)
+        && (field instanceof CreatorProperty || lacksInitialValue(field));
+  }
+
+  private boolean mayOmit(SettableBeanProperty field) {
+    PropertyWriter writer = writers.get(field.getName());
+    if (writer == null) {
+      return custom || !writers.isEmpty(); // a class without any getter is only ever read
+    }
+    AnnotationIntrospector annotations = writing.getAnnotationIntrospector();
+    JsonInclude.Include included = JsonInclude.Value.mergeAll(JsonInclude.Value.empty(),
+        writing.getDefaultPropertyInclusion(field.getType().getRawClass()),
+        written.findPropertyInclusion(writing.getConfigOverride(written.getBeanClass()).getInclude()),
+        writing.getConfigOverride(field.getType().getRawClass()).getIncludeAsProperty(),
+        writer.getMember() == null ? null : annotations.findPropertyInclusion(writer.getMember())).getValueInclusion();
+    return annotations.findFilterId(classInfo()) != null || switch (included) {
+      case NON_DEFAULT, CUSTOM -> true;
+      case NON_EMPTY -> !field.getType().isPrimitive();
+      default -> false;
+    };
+  }
+
+  /** An initializer such as {@code retries = 3} says what the absence of a field means. */
+  private boolean lacksInitialValue(SettableBeanProperty field) {
+    if (fresh == null) {
+      return false; // the setter stands beside a constructor, which takes what the class needs
+    }
+    Class<?> type = field.getType().getRawClass();
+    Object zero = Array.get(Array.newInstance(type, 1), 0);
+    try {
+      AnnotatedMember holder = read.findProperties().stream().filter(each -> each.getName().equals(field.getName()))
+          .map(OwnForm::holderOf).filter(Objects::nonNull).findAny().orElse(null);
+      if (holder == null) {
+        return false;
+      }
+      holder.fixAccess(true);
+      return Objects.equals(holder.getValue(fresh), zero);
+    } catch (RuntimeException e) { // a getter may refuse an object that is not filled yet
+      return false;
+    }
+  }
+
+  private static AnnotatedMember holderOf(BeanPropertyDefinition field) {
+    return field.hasField() ? field.getField() : field.getGetter();
+  }
+}
