@@ -65,7 +65,7 @@ public final class BoroughCluster {
   private final ActionLog actionLog = new ActionLog();
   private final TestClock clock = new TestClock(this);
   private final StrictMode strictMode;
-  private final Runnable unwatchValues;
+  private final Runnable unwatchRecordings;
   private final Network network = new Network();
   private final Vertx clientVertx = Network.plainVertx();
   private final List<TestNode> nodes;
@@ -88,8 +88,8 @@ public final class BoroughCluster {
     this.nodes = IntStream.range(0, plan.settings().nodes()).mapToObj(index -> new TestNode(this, index, network.add()))
         .toList();
     this.leaders = new Leaders(nodes, this::ring, waiter);
-    this.unwatchValues =
-        strictMode.watchValues(vertx -> vertx == clientVertx || nodes.stream().anyMatch(node -> node.runsOn(vertx)));
+    this.unwatchRecordings =
+        strictMode.watchRecordings(vertx -> vertx == clientVertx || nodes.stream().anyMatch(node -> node.runsOn(vertx)));
   }
 
   /** Starts a cluster and waits until it is settled. Leaves nothing behind when that fails. */
@@ -497,7 +497,7 @@ public final class BoroughCluster {
 
   /** Ends all nodes and their threads, and deletes their data. */
   void close() {
-    unwatchValues.run();
+    unwatchRecordings.run();
     boolean interrupted = Thread.interrupted(); // by a test's timeout
     try {
       Assertions.assertAll("the end of the cluster", // takes each step, also after one that has failed

@@ -1,8 +1,8 @@
 package io.borough.junit5;
 
 import io.borough.PartitionActor;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.log.Escapes;
+import io.borough.impl.recording.RecordingWarnings;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.transport.Messenger;
 import io.vertx.core.Context;
@@ -31,13 +31,13 @@ final class StrictMode {
   }
 
   /**
-   * Collects the values that change when the calling thread or the cluster writes them. Other tests may share the JVM.
+   * Collects the doubtful functions that the calling thread or the cluster runs. Other tests may share the JVM.
    *
    * @return what ends the collection
    */
-  Runnable watchValues(Predicate<Vertx> ofCluster) {
+  Runnable watchRecordings(Predicate<Vertx> ofCluster) {
     Thread test = Thread.currentThread();
-    return !settings.strict() ? () -> { } : ValueWarnings.watch(warning -> {
+    return !settings.strict() ? () -> { } : RecordingWarnings.watch(warning -> {
       Context context = Vertx.currentContext();
       if (Thread.currentThread() == test || context != null && ofCluster.test(context.owner())) {
         add(warning);

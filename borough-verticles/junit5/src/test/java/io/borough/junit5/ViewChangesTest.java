@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAnySetter;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.borough.Borough;
 import io.borough.ScanOptions;
@@ -16,7 +15,6 @@ import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.codec.JsonMappers;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.junit5.Orders.Code;
 import io.borough.junit5.Orders.Price;
 import io.borough.junit5.Orders.Renamed;
@@ -59,18 +57,6 @@ class ViewChangesTest {
     cluster.roll(withView(FIRST, 1, row));
     store(cluster.borough(), "order/1", "{\"cents\":500}");
     cluster.awaitDrained(PATIENCE);
-  }
-
-  /** Returns what the log and the strict mode are told during a read. */
-  static String warningsOf(Runnable read) {
-    StringBuffer warnings = new StringBuffer();
-    Runnable unwatch = ValueWarnings.watch(warnings::append);
-    try {
-      read.run();
-    } finally {
-      unwatch.run();
-    }
-    return warnings.toString();
   }
 
   private static String stuck(Borough borough) {
@@ -121,7 +107,7 @@ class ViewChangesTest {
 
     Borough node = cluster.node(0).borough();
     node.view("prices").awaitCurrent(PATIENCE).await();
-    assertThat(warningsOf(() -> assertThat(row(node).valueAs(Paid.class)).isEqualTo(new Paid(500)))).isEmpty();
+    assertThat(row(node).valueAs(Paid.class)).isEqualTo(new Paid(500));
     store(node, "order/1", "{\"cents\":600}");
     node.view("prices").awaitCurrent(PATIENCE).await();
     assertThat(row(node).valueAs(Charge.class)).isEqualTo(new Paid(600));
@@ -167,10 +153,8 @@ class ViewChangesTest {
     Item noted = new Item();
     noted.note = "fragile";
 
-    warningsOf(() -> {
-      build(cluster, price -> ViewRow.of("all", new Items(List.of(tagged, noted))));
-      assertThat(row(cluster.node(0).borough()).valueAs(Items.class).items().get(1).note).isEqualTo("fragile");
-    });
+    build(cluster, price -> ViewRow.of("all", new Items(List.of(tagged, noted))));
+    assertThat(row(cluster.node(0).borough()).valueAs(Items.class).items().get(1).note).isEqualTo("fragile");
   }
 
   @Test

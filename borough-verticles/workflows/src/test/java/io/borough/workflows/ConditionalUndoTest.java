@@ -6,7 +6,7 @@ import static io.borough.workflows.WorkflowState.FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.HandlerException;
-import io.borough.impl.codec.ValueWarnings;
+import io.borough.impl.recording.RecordingWarnings;
 import io.borough.testing.UnitTest;
 import io.borough.workflows.UndoableStep.Undo;
 import io.borough.workflows.impl.StepRow;
@@ -63,7 +63,7 @@ class ConditionalUndoTest {
   @ValueSource(booleans = {true, false})
   void onlyWhatWasPaidIsRefundedAndNothingIsDoubted(boolean isNamed) {
     List<String> warnings = new CopyOnWriteArrayList<>();
-    Runnable unwatch = ValueWarnings.watch(warnings::add);
+    Runnable unwatch = RecordingWarnings.watch(warnings::add);
     try {
       RunInMemory memory = charged(isNamed, ConditionalUndoTest::refundIfPaid, "declined", "paid", "declined");
       memory.load(charging(ConditionalUndoTest::refundIfPaid));

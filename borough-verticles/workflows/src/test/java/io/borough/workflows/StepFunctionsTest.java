@@ -3,7 +3,7 @@ package io.borough.workflows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.borough.impl.codec.ValueWarnings;
+import io.borough.impl.recording.RecordingWarnings;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -95,7 +95,7 @@ class StepFunctionsTest {
   @Test
   void anUndoMayUseItsStepsOutcomeWithoutAWarning() {
     List<String> warnings = new CopyOnWriteArrayList<>();
-    Runnable unwatch = ValueWarnings.watch(warnings::add);
+    Runnable unwatch = RecordingWarnings.watch(warnings::add);
     try {
       RunInMemory memory = new RunInMemory((flow, input) -> flow.callBlockingTask("pay", Bank.class, Bank::pay)
           .undo((bank, receipt) -> bank.payBack(receipt == null ? "" : receipt.trim())).await());

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.recording.DescribedCall;
+import io.borough.impl.recording.RecordingWarnings;
 import io.borough.testing.UnitTest;
 import io.borough.workflows.impl.StepRow;
 import io.vertx.core.Future;
@@ -276,7 +276,7 @@ class StepIdentityTest {
   private static List<String> warningsOf(Runnable work) {
     List<String> warnings = new ArrayList<>();
     Thread test = Thread.currentThread();
-    Runnable end = ValueWarnings.watch(warning -> {
+    Runnable end = RecordingWarnings.watch(warning -> {
       if (Thread.currentThread() == test) {
         warnings.add(warning);
       }

@@ -21,6 +21,7 @@ import com.fasterxml.jackson.databind.util.LRUMap;
 import io.borough.impl.codec.DataObjects;
 import io.borough.impl.codec.DecimalsAsText;
 import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.MapperCache;
 import io.borough.impl.codec.OptionalTypes;
 import io.borough.impl.codec.OrderedMaps;
 import io.borough.impl.codec.PartsReader;
@@ -61,57 +62,31 @@ final class JacksonObjects {
   /** Jackson keeps no serializers of a class under another declared type, and finding one takes reflection. */
   private static final LRUMap<Usage, JsonSerializer<Object>> SERIALIZERS = new LRUMap<>(64, 2_000);
 
-  private static final List<LRUMap<Type, Readers>> READERS = // for each reading
-      Arrays.stream(JsonReading.values()).map(each -> new LRUMap<Type, Readers>(64, 2_000)).toList();
-  private static final LRUMap<Type, PartsReader> PARTS = new LRUMap<>(64, 2_000);
-  private static final LRUMap<Type, Writers> WRITERS = new LRUMap<>(64, 2_000);
-  private static final LRUMap<Type, Writers> WRITERS_OF_RELEASE_14 = new LRUMap<>(64, 2_000);
-  private static final LRUMap<Class<?>, Storing> STORING = new LRUMap<>(64, 2_000);
+  // Readers and writers are kept, because making one copies the mapper's settings several times.
+  private static final List<MapperCache<Type, ObjectReader>> READERS =
+      Arrays.stream(JsonReading.values()).map(JacksonObjects::readersOf).toList();
+  private static final MapperCache<Type, PartsReader> PARTS =
+      new MapperCache<>((mapper, type) -> new PartsReader(mapper, readerOf(type, JsonReading.STORED), type));
+  private static final MapperCache<Type, Writers> WRITERS = new MapperCache<>(Writers::of);
+  private static final MapperCache<Class<?>, Storing> STORING = new MapperCache<>(Storing::of);
 
-  /** The reader of a type. It is kept, because making one copies the mapper's settings several times. */
-  private record Readers(ObjectMapper mapper, ObjectReader reader) {
-    static Readers of(Type type, JsonReading reading) {
-      ObjectMapper mapper = CheckingMappers.of(reading);
-      Readers known = READERS.get(reading.ordinal()).get(type);
-      if (known == null || known.mapper != mapper) {
-        ObjectReader sent = mapper.reader().forType(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-        known = new Readers(mapper, reading.isStored() ? StrictScalars.forStored(sent) : sent);
-        READERS.get(reading.ordinal()).put(type, known);
-      }
-      return known;
-    }
-  }
-
-  /** The writers of what is sent as a declared type, which are kept as the readers are. */
+  /** The writers of what is sent as a declared type. */
   private record Writers(ObjectMapper mapper, JavaType declared, ObjectWriter plain, ObjectWriter sorting) {
-    static Writers of(Type type) {
-      ObjectMapper mapper = JsonMappers.current();
-      LRUMap<Type, Writers> kept = JsonMappers.isAsRelease14() ? WRITERS_OF_RELEASE_14 : WRITERS;
-      Writers known = kept.get(type);
-      if (known == null || known.mapper != mapper) {
-        JavaType declared = mapper.constructType(type);
-        ObjectWriter plain = DecimalsAsText.enable(SealedTypes.declaring(mapper.writer(), declared), declared)
-            .without(SerializationFeature.INDENT_OUTPUT);
-        known = new Writers(mapper, declared, plain,
-            plain.with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).withoutFeatures(FAIL_ON_INCOMPARABLE_KEYS));
-        kept.put(type, known);
-      }
-      return known;
+    static Writers of(ObjectMapper mapper, Type type) {
+      JavaType declared = mapper.constructType(type);
+      ObjectWriter plain = DecimalsAsText.enable(SealedTypes.declaring(mapper.writer(), declared), declared)
+          .without(SerializationFeature.INDENT_OUTPUT);
+      return new Writers(mapper, declared, plain,
+          plain.with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).withoutFeatures(FAIL_ON_INCOMPARABLE_KEYS));
     }
   }
 
   /** The writer of what is stored as a declared class. The union is null unless that class is one. */
   private record Storing(ObjectMapper mapper, ObjectWriter writer, JavaType union) {
-    static Storing of(Class<?> type) {
-      ObjectMapper mapper = JsonMappers.current();
-      Storing known = STORING.get(type);
-      if (known == null || known.mapper != mapper) {
-        JavaType declared = mapper.constructType(type);
-        known = new Storing(mapper, SealedTypes.declaring(mapper.writer(), declared),
-            new Unions(mapper).isUnion(type) ? declared : null);
-        STORING.put(type, known);
-      }
-      return known;
+    static Storing of(ObjectMapper mapper, Class<?> type) {
+      JavaType declared = mapper.constructType(type);
+      return new Storing(mapper, SealedTypes.declaring(mapper.writer(), declared),
+          new Unions(mapper).isUnion(type) ? declared : null);
     }
   }
 
@@ -138,6 +113,17 @@ final class JacksonObjects {
 
   private JacksonObjects() {}
 
+  private static MapperCache<Type, ObjectReader> readersOf(JsonReading reading) {
+    return new MapperCache<>(() -> CheckingMappers.of(reading), (mapper, type) -> {
+      ObjectReader sent = mapper.reader().forType(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+      return reading.isStored() ? StrictScalars.forStored(sent) : sent;
+    });
+  }
+
+  private static ObjectReader readerOf(Type type, JsonReading reading) {
+    return READERS.get(reading.ordinal()).get(type);
+  }
+
   /** Returns whether a type leaves it to the reader what to make of the JSON, as a generic record's class does. */
   static boolean isUntyped(Type type) {
     return type instanceof Class<?> raw ? raw == Object.class || raw.getTypeParameters().length > 0
@@ -146,7 +132,7 @@ final class JacksonObjects {
 
   /** Writes an object as {@link #toStored(Object)} does, but a variant has its name only if the class needs it. */
   static Buffer toStored(Object value, Class<?> declared) {
-    Storing storing = Storing.of(declared);
+    Storing storing = STORING.get(declared);
     try {
       return Buffer.buffer(storing.writer.writeValueAsBytes(storing.union == null ? value
           : new Declared(value, new Usage(storing.mapper, storing.union, value.getClass()))));
@@ -171,7 +157,7 @@ final class JacksonObjects {
    * @param arguments null unless the object is one of these. Its maps without an order are then sorted by their keys
    */
   static byte[] toSent(Object value, Type type, SentArguments arguments) {
-    Writers writers = Writers.of(type);
+    Writers writers = WRITERS.get(type);
     Declared declared = new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass()));
     try {
       byte[] text = arguments != null ? sorted(writers.sorting, declared, arguments) : null;
@@ -188,7 +174,7 @@ final class JacksonObjects {
     } else if (value instanceof Integer || value instanceof Long || value instanceof Boolean) {
       return value.toString();
     }
-    Writers writers = Writers.of(type);
+    Writers writers = WRITERS.get(type);
     try {
       return NormalizedJson.write(writers.plain,
           new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass())));
@@ -199,7 +185,7 @@ final class JacksonObjects {
 
   /** Writes an object to nowhere, through a generator that watches. */
   static void visit(Object value, Type type, UnaryOperator<JsonGenerator> watcher) {
-    Writers writers = Writers.of(type);
+    Writers writers = WRITERS.get(type);
     try (JsonGenerator json = watcher.apply(writers.plain.createGenerator(Writer.nullWriter()))) {
       writers.plain.writeValue(json,
           new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass())));
@@ -221,23 +207,17 @@ final class JacksonObjects {
 
   /** Reads a stored value, with the few checks of {@link StrictScalars#forStored}. */
   static <T> T fromStored(Buffer text, Type type) {
-    return decode(Readers.of(type, JsonReading.STORED).reader, text);
+    return decode(readerOf(type, JsonReading.STORED), text);
   }
 
   /** Reads a stored value whose class may have changed without a schema check. */
   static <T> T fromUnseen(Buffer text, Type type) {
-    return decode(Readers.of(type, JsonReading.STORED_UNSEEN).reader, text);
+    return decode(readerOf(type, JsonReading.STORED_UNSEEN), text);
   }
 
   /** Returns what reads stored values in two steps, with the results of {@link #fromStored}. */
   static PartsReader partsReader(Type type) {
-    PartsReader known = PARTS.get(type);
-    if (known == null || !known.reads(type, JsonMappers.current())) {
-      Readers readers = Readers.of(type, JsonReading.STORED);
-      known = new PartsReader(readers.mapper, readers.reader, type);
-      PARTS.put(type, known);
-    }
-    return known;
+    return PARTS.get(type);
   }
 
   /** Reads the text of one JSON value. */
@@ -246,7 +226,7 @@ final class JacksonObjects {
   }
 
   static <T> T decode(Buffer text, Type type, JsonReading reading) {
-    return OwnJson.isUsedFor(type) ? ofOwnJson(text, type) : decode(Readers.of(type, reading).reader, text);
+    return OwnJson.isUsedFor(type) ? ofOwnJson(text, type) : decode(readerOf(type, reading), text);
   }
 
   @SuppressWarnings("unchecked") // the caller has named the type
@@ -276,7 +256,7 @@ final class JacksonObjects {
           JsonParser value = nulls == null ? parser : FieldWatch.ofValue(parser, nulls[i]);
           values[i] = OwnJson.isUsedFor(types[i])
               ? DataObjects.fromJson(read(mapper, value, mapper.constructType(Object.class)), types[i])
-              : read(mapper, value, Readers.of(types[i], reading).reader.getValueType());
+              : read(mapper, value, readerOf(types[i], reading).getValueType());
         } catch (JsonMappingException e) {
           throw new IllegalArgumentException(ReadFailures.describe(e, types.length > 1 ? "value " + (i + 1) : ""), e);
         }

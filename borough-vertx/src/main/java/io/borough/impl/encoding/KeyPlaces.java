@@ -85,7 +85,8 @@ public final class KeyPlaces {
           + " read as 12.3: put it as text");
     } else if (spelling.count() > MAX_SPELLINGS && !own.equals(spelling.sorted())) {
       throw new IllegalArgumentException("keys that equal this JSON key have more than " + MAX_SPELLINGS + " spellings,"
-          + " and find only the sorted one: sort its fields and sets, and give whole numbers without a fraction");
+          + " and find only the sorted one: sort its fields and sets, give whole numbers without a fraction, and"
+          + " move the stored entries to those keys");
     }
   }
 }

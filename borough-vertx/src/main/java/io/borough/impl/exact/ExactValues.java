@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.databind.util.LRUMap;
 import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.MapperCache;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Collection;
@@ -22,7 +22,7 @@ import java.util.concurrent.Callable;
  * <p>Thread: any.
  */
 public final class ExactValues {
-  private static final LRUMap<Type, ExactValues> BY_TYPE = new LRUMap<>(64, 2_000);
+  private static final MapperCache<Type, ExactValues> BY_TYPE = new MapperCache<>(ExactValues::new);
   private static final ExactValues UNCHECKED = new ExactValues();
 
   private final ObjectMapper mapper;
@@ -55,16 +55,7 @@ public final class ExactValues {
 
   /** Returns the check of a type whose values are being written. */
   public static ExactValues of(Type type) {
-    if (JsonMappers.isAsRelease14()) {
-      return UNCHECKED; // those bytes are only compared with stored ones
-    }
-    ObjectMapper mapper = JsonMappers.current();
-    ExactValues known = BY_TYPE.get(type);
-    if (known == null || known.mapper != mapper) {
-      known = new ExactValues(mapper, type);
-      BY_TYPE.put(type, known);
-    }
-    return known;
+    return JsonMappers.isAsRelease14() ? UNCHECKED : BY_TYPE.get(type); // the former bytes are only compared
   }
 
   /**

@@ -29,7 +29,6 @@ import io.borough.impl.client.request.FollowingStream;
 import io.borough.impl.client.request.HandlerTraffic;
 import io.borough.impl.client.request.OrderedRequests;
 import io.borough.impl.client.routing.RequestRouter;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.error.Failures;
 import io.borough.impl.flow.OrderedWriter;
 import io.borough.impl.intercept.Interceptors;
@@ -61,7 +60,6 @@ import java.util.function.Function;
  */
 public abstract class AbstractNode implements Borough, HandlerTraffic.Host {
   static {
-    ValueWarnings.logTo(new EscapingLog(ValueWarnings.class)::warn);
   }
 
   private static final EscapingLog LOG = new EscapingLog(AbstractNode.class);

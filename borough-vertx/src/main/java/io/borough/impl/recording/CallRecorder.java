@@ -2,7 +2,6 @@ package io.borough.impl.recording;
 
 import io.borough.Shared;
 import io.borough.impl.bytecode.Verdict.Passed;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.service.ServiceProxies;
 import io.vertx.core.Future;
@@ -210,6 +209,6 @@ final class CallRecorder<S> {
   }
 
   private void warn(String what) {
-    ValueWarnings.warn("The function that calls " + recorded.name() + " " + what + ADVICE);
+    RecordingWarnings.warn("The function that calls " + recorded.name() + " " + what + ADVICE);
   }
 }

@@ -10,7 +10,6 @@ import io.borough.TaskResult;
 import io.borough.Turn;
 import io.borough.codec.Codec;
 import io.borough.impl.codec.LostFields;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.service.ActorCalls;
@@ -377,7 +376,7 @@ public final class DescribedCall<R> {
    * @param doubt a constant text with the remedy, and without any of the application's data
    */
   public void warn(String doubt) {
-    ValueWarnings.warn("A call of " + recorded.service().type().getSimpleName() + "." + method + ": " + doubt);
+    RecordingWarnings.warn("A call of " + recorded.service().type().getSimpleName() + "." + method + ": " + doubt);
   }
 
   /**

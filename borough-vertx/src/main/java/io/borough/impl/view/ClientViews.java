@@ -1,13 +1,9 @@
 package io.borough.impl.view;
 
 import io.borough.ViewFunction;
-import io.borough.codec.Codec;
-import io.borough.impl.codec.LostFields;
 import io.borough.impl.encoding.StateCodecs;
+import io.borough.impl.error.Failures;
 import io.borough.impl.spi.RangedViewFunction;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.lang.reflect.Type;
 
 /** Checks the entries of a view that a client keeps. A client has no schemas, so the bytes decide. Thread: any. */
 public final class ClientViews {
@@ -22,16 +18,12 @@ public final class ClientViews {
     if (!(function instanceof RangedViewFunction declared) || declared.values() == null) {
       return function;
     }
-    Type type = StateCodecs.typeOf(declared.values());
-    if (type == null || type == JsonObject.class || type == JsonArray.class
-        || !declared.values().contentType().equals(Codec.json().contentType())) {
-      return function;
-    }
-    return declared.checking(value -> {
-      String loss = LostFields.in(value, type);
-      if (loss != null) {
-        throw new IllegalStateException("the entry has another form than the view reads: " + loss
-            + ". If a migration converts it, finish the roll and run \"borough migrate\".");
+    return StateCodecs.typeOf(declared.values()) == null ? function : declared.checking(value -> {
+      try {
+        declared.values().decode(value);
+      } catch (IllegalArgumentException e) {
+        throw new IllegalStateException("the entry has another form than the view reads: " + Failures.messageOf(e)
+            + ". If a migration converts it, finish the roll and run \"borough migrate\".", e);
       }
     });
   }

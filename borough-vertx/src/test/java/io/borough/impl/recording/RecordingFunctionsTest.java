@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.borough.BlockingCall;
 import io.borough.Internal;
 import io.borough.error.HandlerException;
-import io.borough.impl.codec.ValueWarnings;
 import io.borough.impl.spi.TypedTasks.Callback;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
@@ -94,7 +93,7 @@ class RecordingFunctionsTest {
 
   private final Thread thread = Thread.currentThread();
   private final List<String> warnings = new ArrayList<>();
-  private final Runnable unwatch = ValueWarnings.watch(warning -> {
+  private final Runnable unwatch = RecordingWarnings.watch(warning -> {
     if (Thread.currentThread() == thread) {
       warnings.add(warning);
     }
