@@ -1,6 +1,5 @@
 package io.borough.error;
 
-import io.borough.impl.payload.UnreadableBody;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Set;
