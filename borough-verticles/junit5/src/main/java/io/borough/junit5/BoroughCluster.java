@@ -88,8 +88,8 @@ public final class BoroughCluster {
     this.nodes = IntStream.range(0, plan.settings().nodes()).mapToObj(index -> new TestNode(this, index, network.add()))
         .toList();
     this.leaders = new Leaders(nodes, this::ring, waiter);
-    this.unwatchRecordings =
-        strictMode.watchRecordings(vertx -> vertx == clientVertx || nodes.stream().anyMatch(node -> node.runsOn(vertx)));
+    this.unwatchRecordings = strictMode.watchRecordings(
+        vertx -> vertx == clientVertx || nodes.stream().anyMatch(node -> node.runsOn(vertx)));
   }
 
   /** Starts a cluster and waits until it is settled. Leaves nothing behind when that fails. */

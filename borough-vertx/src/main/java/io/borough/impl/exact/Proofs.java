@@ -160,8 +160,8 @@ final class Proofs {
     if (raw.isEnum()) {
       return keepsConstants(mapper.getTypeFactory().constructCollectionType(List.class, type),
           List.of(raw.getEnumConstants())) ? Proof.ALWAYS : Proof.NEVER;
-    } else if (config.findConfigOverride(raw) != null || HARMFUL_ON_CLASSES.stream().anyMatch(annotations::hasAnnotation)
-        || !isStandard(writer) || !isStandard(reader)) {
+    } else if (config.findConfigOverride(raw) != null || !isStandard(writer) || !isStandard(reader)
+        || HARMFUL_ON_CLASSES.stream().anyMatch(annotations::hasAnnotation)) {
       return Proof.NEVER;
     } else if (isScalar(raw) || OTHER_LEAVES.contains(raw) || raw.isArray() && raw.getComponentType().isPrimitive()) {
       return Proof.ALWAYS;
@@ -193,8 +193,7 @@ final class Proofs {
     if (key.isEnumType()) {
       Map<Object, String> all = new HashMap<>();
       Arrays.stream(key.getRawClass().getEnumConstants()).forEach(each -> all.put(each, ""));
-      return keepsConstants(mapper.getTypeFactory().constructMapType(Map.class, key, mapper.constructType(String.class)),
-          all);
+      return keepsConstants(mapper.getTypeFactory().constructMapType(Map.class, key.getRawClass(), String.class), all);
     }
     return isScalar(key.getRawClass()) && isStandard(writing.findKeySerializer(key, null))
         && isStandard(reading.findKeyDeserializer(key, null));

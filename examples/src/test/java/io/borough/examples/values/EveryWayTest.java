@@ -38,11 +38,13 @@ import io.borough.workflows.Workflows;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.ext.web.Router;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Duration;
@@ -75,6 +77,7 @@ class EveryWayTest {
   private static final Signal<Event> NEXT = Signal.of("next", Event.class);
   private static final AtomicLong NAMES = new AtomicLong();
 
+  private static Borough node;
   private static Vertx vertx;
 
   sealed interface Event {}
@@ -204,7 +207,8 @@ class EveryWayTest {
   }
 
   @Deploy
-  static Future<?> deploy(Borough node, Vertx ofNode) {
+  static Future<?> deploy(Borough started, Vertx ofNode) {
+    node = started;
     vertx = ofNode;
     node.tasks(Echo.class, _ -> event -> event, new TaskOptions());
     node.view("kept", 1, "keeper/*", ViewFunction.ofValue(KEPT, (name, event) -> List.of(ViewRow.of(name, event))));
@@ -228,6 +232,10 @@ class EveryWayTest {
         assertThat(same.order()).containsExactlyElementsOf(plan.order());
       }
     });
+  }
+
+  private static String jsonOf(Event event) throws IOException {
+    return Buffer.buffer(OWN.writerFor(Event.class).writeValueAsBytes(event)).toString(); // escapes surrogates
   }
 
   @Test
@@ -289,12 +297,12 @@ class EveryWayTest {
   }
 
   @Test
-  void theEventBusKeepsAValue(Borough borough) {
+  void theEventBusKeepsAValue() {
     DeliveryOptions echo = new DeliveryOptions().addHeader("partition", "keeper/bus").addHeader("action", "echo");
-    borough.expose("keepers", "keeper/*").await();
+    node.expose("keepers", "keeper/*").await();
     check((event, _) -> vertx.eventBus().<Event>request("keepers", event, echo).await().body());
     check((event, _) -> OWN.readValue(vertx.eventBus()
-        .<JsonObject>request("keepers", new JsonObject(OWN.writerFor(Event.class).writeValueAsString(event)), echo)
+        .<JsonObject>request("keepers", new JsonObject(jsonOf(event)), echo)
         .await().body().encode(), Event.class));
   }
 
@@ -305,9 +313,8 @@ class EveryWayTest {
     HttpServer server = vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1").await();
     try {
       HttpApi http = new HttpApi("http://127.0.0.1:" + server.actualPort());
-      check((event, _) -> OWN.readValue(http.send("POST", "/keepers/page/echo",
-          OWN.writerFor(Event.class).writeValueAsString(event), "Content-Type", "application/json").body(),
-          Event.class));
+      check((event, _) -> OWN.readValue(http.send("POST", "/keepers/page/echo", jsonOf(event), "Content-Type",
+          "application/json").body(), Event.class));
     } finally {
       server.close().await();
     }

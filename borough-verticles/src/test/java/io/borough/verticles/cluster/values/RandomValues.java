@@ -1,5 +1,7 @@
 package io.borough.verticles.cluster.values;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.borough.testing.Values;
@@ -138,7 +140,8 @@ public final class RandomValues {
       return array;
     } else if (type.isMapLikeType()) {
       Map<Object, Object> map = raw == Map.class ? new HashMap<>() : new LinkedHashMap<>();
-      first.forEach(key -> map.put(key, of(type.getContentType())));
+      first.forEach(key -> map.put(key instanceof String text ? new String(text.getBytes(UTF_8), UTF_8) : key,
+          of(type.getContentType()))); // a key with half a surrogate pair is refused
       return map;
     }
     return raw == Optional.class ? first.stream().findFirst() : raw == Set.class ? new HashSet<>(first)

@@ -1,7 +1,7 @@
 package io.borough.workflows.impl;
 
-import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.recording.DescribedCall;
+import io.borough.impl.recording.RunValues;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +91,7 @@ public record Arguments(String partition, Buffer json, String digest, Source sou
 
   /** Returns a digest that ignores the order of maps and sets, and that has the names of sealed types' variants. */
   public static <T> String digestOfValue(T value) {
-    return digestOf(JsonValues.toNormalized(new Object[] {value}, List.of(Object.class)).toString());
+    return digestOf(RunValues.normalized(value).toString());
   }
 
   /** Returns whether a stored {@link #digestOfValue digest} is that of a value, also of release 14 or Java 17. */
