@@ -55,9 +55,8 @@ class ActorStreamsTest {
   private ActorNode node;
 
   /** A body whose encoding names the context on which it was encoded. */
-  public record Witness(int context) {
-    @Override
-    public int context() {
+  public record Witness(int number) {
+    public int getContext() {
       return System.identityHashCode(Vertx.currentContext());
     }
   }

@@ -1,6 +1,7 @@
 package io.borough.verticles.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
@@ -340,9 +341,9 @@ class StoredShapesTest {
   sealed interface Endless<T> {}
 
   @Test
-  void aTypeWithoutAnEndOrWithoutAReaderHasASchema() {
+  void aTypeWithoutAnEndHasASchemaAndOneWithoutAReaderIsRefused() {
     assertThat(Declaring.valueOf(Endless.class).types()).hasSizeBetween(100, 300);
-    assertThat(Declaring.valueOf(PartitionActor.class).values()).containsEntry("v", Shape.CUSTOM);
+    assertThatThrownBy(() -> Declaring.valueOf(PartitionActor.class)).hasMessageContaining("is abstract");
   }
 
   private static <A, B> String passes(A written, B meant) {

@@ -2,6 +2,7 @@ package io.borough.impl.bytecode;
 
 import io.borough.impl.bytecode.Instruction.Kind;
 import io.borough.impl.bytecode.ResultFlow.Value;
+import io.borough.impl.reflect.JdkClasses;
 import io.vertx.core.Future;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ public record CallPath(Class<?> service, Method called, Role role, List<Frame> f
     MethodCode function = links.get(0).code;
     Verdict verdict = ResultFlow.judge(this, function, links, operands(function, withCaptured));
     for (Link link : links) {
-      if (called.getReturnType() != Future.class && !MethodCode.isOfJdk(link.code.type())) {
+      if (called.getReturnType() != Future.class && !JdkClasses.isOfJdk(link.code.type())) {
         for (MethodCode.Catch block : link.code.catchesAround(link.sites.get(0))) {
           new CatchBlock(this, link.code, block, link.sites.get(0)).judge(verdict);
         }

@@ -1,6 +1,7 @@
 package io.borough.impl.bytecode;
 
 import io.borough.impl.bytecode.Instruction.Kind;
+import io.borough.impl.reflect.JdkClasses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -129,7 +130,7 @@ record MethodCode(Class<?> type, MemberRef method, int modifiers, int localSlots
   /** Returns the code of a method that this one names, or null if it is abstract or the JDK's. */
   MethodCode codeOf(MemberRef callee) {
     MethodCode found = null;
-    for (Class<?> owner = resolve(callee.owner()); found == null && owner != null && !isOfJdk(owner);
+    for (Class<?> owner = resolve(callee.owner()); found == null && owner != null && !JdkClasses.isOfJdk(owner);
         owner = owner.getSuperclass()) {
       found = read(owner, callee.name(), callee.descriptor());
     }
@@ -176,10 +177,6 @@ record MethodCode(Class<?> type, MemberRef method, int modifiers, int localSlots
     } catch (ClassNotFoundException e) {
       throw new TypeNotPresentException(name, e);
     }
-  }
-
-  static boolean isOfJdk(Class<?> type) {
-    return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
   }
 
   /** Returns an instruction's line, or -1 as a stack frame does. */

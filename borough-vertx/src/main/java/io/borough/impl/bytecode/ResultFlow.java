@@ -4,6 +4,7 @@ import io.borough.impl.bytecode.CallPath.Link;
 import io.borough.impl.bytecode.CallPath.Role;
 import io.borough.impl.bytecode.Instruction.Kind;
 import io.borough.impl.bytecode.Verdict.Passed;
+import io.borough.impl.reflect.JdkClasses;
 import io.vertx.core.Future;
 import java.lang.classfile.Opcode;
 import java.lang.invoke.MethodType;
@@ -326,7 +327,7 @@ final class ResultFlow {
       }
       // For example, a lambda has captured the placeholder.
       lostTrack |= depends(popped.subList(0, slot)) || popped.stream().anyMatch(Value::isComputed);
-      if (MethodCode.isOfJdk(callee.type())) {
+      if (JdkClasses.isOfJdk(callee.type())) {
         operands.replaceAll(each -> each.isComputed() ? Value.OTHER : each);
       }
       return new Invocation(callee, links.subList(1, links.size())).run(operands, decision != null);
@@ -334,7 +335,7 @@ final class ResultFlow {
 
     /** A stream or an Optional stores the result even if it only hands it back. */
     private void pushFromLink(Value result) {
-      if (result.depends() && at.pushes > 0 && MethodCode.isOfJdk(code.type())
+      if (result.depends() && at.pushes > 0 && JdkClasses.isOfJdk(code.type())
           && !code.type().getPackageName().equals("java.util.function")) {
         lostTrack = true;
       } else {

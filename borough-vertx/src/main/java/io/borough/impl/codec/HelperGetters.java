@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.StreamSupport;
 
@@ -65,7 +66,13 @@ final class HelperGetters extends SimpleModule {
       return prefix > 0 && owner.isRecord() && !isAnnotated(method)
           && Arrays.stream(owner.getRecordComponents()).noneMatch(each -> each.getName().equals(name))
           && Arrays.stream(owner.getRecordComponents())
-              .anyMatch(each -> each.getName().equalsIgnoreCase(name.substring(prefix)));
+              .anyMatch(each -> each.getName().equals(propertyOf(name.substring(prefix))));
+    }
+
+    /** Jackson lowers all capitals with which a name begins. */
+    private static String propertyOf(String name) {
+      int capitals = (int) name.chars().takeWhile(Character::isUpperCase).count();
+      return name.substring(0, capitals).toLowerCase(Locale.ROOT) + name.substring(capitals);
     }
 
     /** Returns the class that is inspected, which may inherit the method from an interface. */

@@ -2,10 +2,14 @@ package io.borough.impl.encoding;
 
 import io.borough.codec.Codec;
 import io.borough.impl.codec.BusTypes;
+import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.reflect.JdkClasses;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.DatabindCodec;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +63,10 @@ final class BusBodies {
   static Object asJson(Object body) {
     if (body instanceof Map<?, ?> map) {
       JsonObject json = new JsonObject();
-      map.forEach((key, value) -> json.put(String.valueOf(key), value));
+      map.forEach((key, value) -> json.put(nameOf(key), value));
+      if (json.size() < map.size()) {
+        throw new IllegalArgumentException("two keys of the map have the same text");
+      }
       return json;
     } else if (body instanceof List<?> list) {
       return new JsonArray(list);
@@ -67,5 +74,13 @@ final class BusBodies {
     throw new IllegalArgumentException("no codec is registered for a body of " + body.getClass().getName()
         + (body instanceof ReadStream || body instanceof Flow.Publisher
             ? ": attach a stream by Payload.stream or Payload.items" : ""));
+  }
+
+  /** A key of the application's class has the text from which Jackson reads it. */
+  private static String nameOf(Object key) {
+    boolean isOwn = key != null && !(key instanceof Enum<?>) && !JdkClasses.isOfJdk(key.getClass())
+        && Json.CODEC instanceof DatabindCodec && !JsonMappers.isAsRelease14();
+    return !isOwn ? String.valueOf(key)
+        : JacksonObjects.toStored(Map.of(key, 0)).toJsonObject().fieldNames().iterator().next();
   }
 }

@@ -82,7 +82,7 @@ final class StateJson<T> implements Codecs.Typed<T>, KeptValue.Source<T> {
       throw new IllegalArgumentException("JSON null has no value");
     }
     KeptValue kept = parsed == null ? null : parse(text);
-    ExactValues.of(type).require(value, () -> {
+    ExactValues.of(type).requireAndRead(value, () -> {
       T built = kept == null ? null : build(kept);
       return built != null ? built : JacksonObjects.fromStored(text, type);
     });

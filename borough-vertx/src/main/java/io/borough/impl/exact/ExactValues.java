@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.codec.MapperCache;
+import io.borough.impl.reflect.JdkClasses;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Collection;
@@ -86,9 +87,22 @@ public final class ExactValues {
    */
   public void require(Object value, Callable<Object> reader) {
     if (!isProved(value)) {
-      requireClass();
-      ValueComparison.check(type.toCanonical(), value, readBack(reader));
+      compare(value, reader);
     }
+  }
+
+  /** Checks as {@link #require} does, and reads also a proved value: unreadable state would close its partition. */
+  public void requireAndRead(Object value, Callable<Object> reader) {
+    if (!isProved(value)) {
+      compare(value, reader);
+    } else if (this != UNCHECKED && !Proofs.isScalar(type.getRawClass())) {
+      readBack(reader);
+    }
+  }
+
+  private void compare(Object value, Callable<Object> reader) {
+    requireClass();
+    ValueComparison.check(type.toCanonical(), value, readBack(reader));
   }
 
   /**
@@ -132,14 +146,14 @@ public final class ExactValues {
       case Object[] all -> requireParts(Arrays.asList(all), stored);
       case Optional<?> maybe -> requireParts(maybe.orElse(null), stored);
       case Map<?, ?> map -> map.forEach((key, each) -> {
-        if (key != null && !(key instanceof Enum<?>) && !StateField.isOfJdk(key.getClass())) {
+        if (key != null && !(key instanceof Enum<?>) && !JdkClasses.isOfJdk(key.getClass())) {
           of(JsonMappers.current().getTypeFactory().constructMapType(Map.class, key.getClass(), Long.class))
               .requireOwn(Map.of(key, 0L), stored);
         }
         requireParts(each, stored);
       });
       default -> {
-        if (!StateField.isOfJdk(value.getClass()) && !value.getClass().getName().startsWith("io.vertx.core.")) {
+        if (!JdkClasses.isOfJdk(value.getClass()) && !value.getClass().getName().startsWith("io.vertx.core.")) {
           of(value.getClass()).requireOwn(value, stored);
         }
       }
@@ -151,6 +165,7 @@ public final class ExactValues {
     if (type.getRawClass().getTypeParameters().length > 0 && !type.isMapLikeType()) {
       if (isReadable) { // otherwise the bound of a type parameter may be at fault
         requireClass();
+        requireFixedFields(value, reader);
       }
       StateField.of(value.getClass()).stream().filter(StateField::inJson)
           .forEach(field -> requireParts(field.in(value), stored));
@@ -159,6 +174,19 @@ public final class ExactValues {
     } else {
       requireUnlessOneWay(value, reader);
     }
+  }
+
+  private void requireFixedFields(Object generic, Callable<Object> reader) {
+    if (proof instanceof ObjectProof object && object.hasPlainCode()) {
+      return;
+    }
+    Object read;
+    try {
+      read = reader.call();
+    } catch (Exception e) { // its code may need the type arguments, which only its receiver has
+      return;
+    }
+    ValueComparison.checkFixedFields(generic, read);
   }
 
   private Object readBack(Callable<Object> reader) {

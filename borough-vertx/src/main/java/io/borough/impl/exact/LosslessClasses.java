@@ -11,15 +11,14 @@ import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import io.borough.impl.codec.sealed.SealedTypes;
+import io.borough.impl.reflect.JdkClasses;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
-import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -33,7 +32,7 @@ final class LosslessClasses {
 
   /** Refuses an annotation of Jackson 3, which Jackson 2 would ignore, unless its twin stands beside it. */
   static void checkAnnotations(Class<?> type) {
-    for (Class<?> each = type; each != null && !StateField.isOfJdk(each); each = each.getSuperclass()) {
+    for (Class<?> each = type; each != null && !JdkClasses.isOfJdk(each); each = each.getSuperclass()) {
       checkAnnotations(each.getName(), List.of(each));
       for (Field field : each.getDeclaredFields()) {
         checkAnnotations(each.getName() + "." + field.getName(), List.of(field));
@@ -98,18 +97,17 @@ final class LosslessClasses {
   }
 
   private static boolean isJdkContainer(Class<?> type) {
-    return type != null && StateField.isOfJdk(type) && isContainer(type) && !Modifier.isAbstract(type.getModifiers());
+    return type != null && JdkClasses.isOfJdk(type) && isContainer(type) && !Modifier.isAbstract(type.getModifiers());
   }
 
   private static ChangedValue lost(StateField field) {
     return new ChangedValue(field.name() + (field.field().getDeclaringClass().isRecord() && field.inJson()
         ? " is not what its accessor returns: return the component, and compute in another method"
-        : " is not restored from the JSON: " + StateField.REMEDY));
+        : " " + field.loss()));
   }
 
   private static MemberCode codeOf(AnnotatedMember annotated) {
-    Member member = annotated == null ? null : annotated.getMember();
-    return MemberCode.of(member);
+    return MemberCode.of(annotated == null ? null : annotated.getMember());
   }
 
   private static boolean mayReach(List<MemberCode> members, String field) {
@@ -125,7 +123,6 @@ final class LosslessClasses {
   }
 
   private static boolean isContainer(Class<?> type) {
-    return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)
-        || Iterable.class.isAssignableFrom(type);
+    return Iterable.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
   }
 }

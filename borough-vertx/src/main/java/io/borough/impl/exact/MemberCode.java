@@ -1,5 +1,6 @@
 package io.borough.impl.exact;
 
+import io.borough.impl.reflect.JdkClasses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -9,6 +10,7 @@ import java.lang.classfile.Instruction;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.TypeKind;
+import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.IncrementInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
@@ -129,19 +131,31 @@ record MemberCode(Set<String> fields, Map<Integer, String> assigned, boolean isP
   }
 
   /**
-   * Removes a statement such as {@code tags = List.copyOf(tags)} at its last instruction. Each object of a record has
-   * passed it, and a second pass changes nothing.
+   * Removes a statement such as {@code tags = List.copyOf(tags)} or {@code requireNonNull(tags)} at its last
+   * instruction. Each object of a record has passed it, and a second pass changes nothing.
    */
   private static boolean removeRepeatable(List<Instruction> code, Instruction last) {
     int size = code.size();
+    if (last.opcode() == Opcode.POP && code.getLast() instanceof InvokeInstruction check
+        && nameOf(check).equals("java/util/Objects.requireNonNull")) {
+      int start = size - (code.get(size - 2) instanceof ConstantInstruction ? 3 : 2); // with or without a message
+      boolean isOfParameter = code.get(start) instanceof LoadInstruction
+          && size - start == check.typeSymbol().parameterCount() + 1;
+      code.subList(isOfParameter ? start : size, size).clear();
+      return isOfParameter;
+    }
     boolean isRepeatable = last instanceof StoreInstruction store && size >= 2
         && code.get(size - 2) instanceof LoadInstruction load && load.slot() == store.slot()
         && code.getLast() instanceof InvokeInstruction call
-        && REPEATABLE.contains(call.owner().name().stringValue() + "." + call.name().stringValue());
+        && REPEATABLE.contains(nameOf(call));
     if (isRepeatable) {
       code.subList(size - 2, size).clear();
     }
     return isRepeatable;
+  }
+
+  private static String nameOf(InvokeInstruction call) {
+    return call.owner().name().stringValue() + "." + call.name().stringValue();
   }
 
   /** Returns the indexes of the parameters that the code never assigns, by their slots. */
@@ -171,7 +185,7 @@ record MemberCode(Set<String> fields, Map<Integer, String> assigned, boolean isP
 
   /** Returns whether a class is the given one, or one of its superclasses or interfaces outside the JDK. */
   private static boolean isOwn(Class<?> type, ClassDesc named) {
-    return type != null && !StateField.isOfJdk(type) && (type.descriptorString().equals(named.descriptorString())
+    return type != null && !JdkClasses.isOfJdk(type) && (type.descriptorString().equals(named.descriptorString())
         || isOwn(type.getSuperclass(), named)
         || List.of(type.getInterfaces()).stream().anyMatch(each -> isOwn(each, named)));
   }

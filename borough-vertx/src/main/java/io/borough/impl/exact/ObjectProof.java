@@ -1,9 +1,12 @@
 package io.borough.impl.exact;
 
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedWithParams;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import io.borough.impl.reflect.JdkClasses;
+import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,7 +49,9 @@ final class ObjectProof implements Proof {
   static Proof of(Class<?> type, AnnotatedWithParams creator, List<Property> properties) {
     List<StateField> fields = StateField.of(type);
     if (!isPlain(type, creator, properties, fields)) {
-      return new ObjectProof(type, creator, properties, fields);
+      boolean isHarmless = properties.stream().map(each -> each.reader().getType())
+          .allMatch(each -> isImmutable(each) || each.isContainerType() && isImmutable(each.getContentType()));
+      return isHarmless ? new ObjectProof(type, creator, properties, fields) : NEVER; // the copy shares the parts
     }
     List<Property> open = properties.stream().filter(each -> each.proof() != ALWAYS).toList();
     return open.isEmpty() && Modifier.isFinal(type.getModifiers()) ? ALWAYS
@@ -62,7 +67,7 @@ final class ObjectProof implements Proof {
       String returned = MemberCode.of(each.writer().getMember().getMember()).returned();
       boolean isParameter = each.parameter() >= 0;
       MemberCode setter = isParameter ? constructor : MemberCode.of(each.reader().getMember().getMember());
-      boolean onlyChecks = type.isRecord() && !each.reader().getType().isContainerType();
+      boolean onlyChecks = type.isRecord() && isImmutable(each.reader().getType());
       if (returned == null || !returned.equals(setter.assigned().get(Math.max(0, each.parameter())))
           || !setter.isPlain() && !onlyChecks || !isParameter && each.writer().willSuppressNulls()) {
         return false;
@@ -70,6 +75,16 @@ final class ObjectProof implements Proof {
       kept.add(returned);
     }
     return fields.stream().allMatch(each -> kept.contains(each.field().getName()));
+  }
+
+  private static boolean isImmutable(JavaType type) {
+    return type.isReferenceType() ? isImmutable(type.getContentType())
+        : Proofs.isScalar(type.getRawClass()) || type.isEnumType() || type.isRecordType()
+            || type.isInterface() && type.getRawClass().isSealed();
+  }
+
+  boolean hasPlainCode() {
+    return fields == null;
   }
 
   @Override
@@ -120,14 +135,19 @@ final class ObjectProof implements Proof {
       case Set<?> set -> new LinkedHashSet<>(set);
       case Collection<?> all -> new ArrayList<>(all);
       case Map<?, ?> map -> new LinkedHashMap<>(map);
-      case Object[] array -> array.clone();
-      default -> part;
+      default -> part.getClass().isArray() ? copyOfArray(part) : part;
     };
+  }
+
+  private static Object copyOfArray(Object array) {
+    Object copy = Array.newInstance(array.getClass().getComponentType(), Array.getLength(array));
+    System.arraycopy(array, 0, copy, 0, Array.getLength(array));
+    return copy;
   }
 
   /** Trusts only the JDK's {@code equals}: that of an application may compare only an id. */
   private static boolean isSame(Object given, Object copied) {
-    return given == copied || given != null && (StateField.isOfJdk(given.getClass()) || given instanceof Object[])
+    return given == copied || given != null && (JdkClasses.isOfJdk(given.getClass()) || given instanceof Object[])
         && Objects.deepEquals(given, copied);
   }
 }

@@ -1,5 +1,6 @@
 package io.borough.impl.exact;
 
+import io.borough.impl.reflect.JdkClasses;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.IdentityHashMap;
@@ -71,7 +72,7 @@ interface Proof {
   }
 
   private static boolean hasOnlyContent(Object container) {
-    return StateField.isOfJdk(container.getClass()) && switch (container) {
+    return JdkClasses.isOfJdk(container.getClass()) && switch (container) {
       case SortedMap<?, ?> map -> map.comparator() == null;
       case SortedSet<?> set -> set.comparator() == null;
       case PriorityQueue<?> _, IdentityHashMap<?, ?> _ -> false;

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -22,6 +23,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.cfg.ConfigFeature;
 import com.fasterxml.jackson.databind.deser.BasicDeserializerFactory;
 import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
@@ -35,6 +37,7 @@ import com.fasterxml.jackson.databind.ser.BasicSerializerFactory;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import io.borough.impl.reflect.JdkClasses;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -43,6 +46,12 @@ import java.lang.annotation.Annotation;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Currency;
@@ -57,6 +66,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -78,9 +88,13 @@ final class Proofs {
       JsonFilter.class, JsonIdentityInfo.class, JsonSerialize.class, JsonDeserialize.class);
   private static final Set<JsonInclude.Include> ALL = Set.of(JsonInclude.Include.USE_DEFAULTS,
       JsonInclude.Include.ALWAYS);
-  private static final int UNTYPED_FEATURES = DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS.getMask()
-      | DeserializationFeature.USE_BIG_INTEGER_FOR_INTS.getMask() | DeserializationFeature.USE_LONG_FOR_INTS.getMask()
-      | DeserializationFeature.USE_JAVA_ARRAY_FOR_JSON_ARRAY.getMask();
+  /** Those of enums and times count where their values are tried. */
+  private static final Pattern HARMLESS_FEATURES = Pattern.compile("ENUM|DATE|DURATION|^INDENT_OUTPUT|^ACCEPT_SINGLE"
+      + "|^FAIL_ON_(UNKNOWN_PROPERTIES|TRAILING_TOKENS|EMPTY_BEANS|NULL_FOR_PRIMITIVES)");
+  /** Each has all the digits that a format of Jackson's module can drop. */
+  private static final List<Object> FINE_TIMES = List.of(LocalDate.of(1234, 5, 16), LocalTime.of(17, 8, 9, 123_456_789),
+      LocalDateTime.of(1234, 5, 16, 17, 8, 9, 123_456_789), Instant.ofEpochSecond(-9_876_543_210L, 123_456_789),
+      Duration.ofSeconds(9_876_543_210L, 123_456_789), YearMonth.of(1234, 5));
 
   private final ObjectMapper mapper;
   private final DeserializationContext reading;
@@ -98,7 +112,8 @@ final class Proofs {
   static Proof of(ObjectMapper mapper, JavaType type) {
     Proofs proofs = new Proofs(mapper);
     try {
-      return proofs.hasPlainSettings() ? proofs.of(type) : Proof.NEVER;
+      return proofs.hasPlainSettings() || isScalar(type.getRawClass()) && !type.hasRawClass(BigDecimal.class)
+          ? proofs.of(type) : Proof.NEVER;
     } catch (IOException | RuntimeException | LinkageError e) { // the comparison reports what matters of it
       return Proof.NEVER;
     }
@@ -112,11 +127,18 @@ final class Proofs {
         .flatMap(parts -> StreamSupport.stream(parts.spliterator(), false))
         .allMatch(part -> isStandard(part) || isIn(part, "com.fasterxml.jackson.datatype.")
             || isIn(part, "com.fasterxml.jackson.module.paramnames."))
+        && Arrays.stream(DeserializationFeature.values()).allMatch(each -> isPlain(each, mapper.isEnabled(each)))
+        && Arrays.stream(SerializationFeature.values()).allMatch(each -> isPlain(each, mapper.isEnabled(each)))
+        && !mapper.isEnabled(JsonGenerator.Feature.WRITE_BIGDECIMAL_AS_PLAIN)
         && omitsAtMostNull(included.getValueInclusion()) && omitsAtMostNull(included.getContentInclusion())
         && config.getDefaultSetterInfo().nonDefaultValueNulls() == null
         && config.getDefaultSetterInfo().nonDefaultContentNulls() == null
         && !Boolean.TRUE.equals(config.getDefaultMergeable()) && config.getDefaultTyper(null) == null
         && mapper.getSerializationConfig().getActiveView() == null && config.getActiveView() == null;
+  }
+
+  private static <F extends Enum<F> & ConfigFeature> boolean isPlain(F feature, boolean enabled) {
+    return enabled == feature.enabledByDefault() || HARMLESS_FEATURES.matcher(feature.name()).find();
   }
 
   private Proof of(JavaType type) throws IOException {
@@ -158,8 +180,10 @@ final class Proofs {
     JsonDeserializer<?> reader = Jackson.unwrap(reading.findContextualValueDeserializer(type, null));
     Annotated annotations = config.introspectClassAnnotations(type).getClassInfo();
     if (raw.isEnum()) {
-      return keepsConstants(mapper.getTypeFactory().constructCollectionType(List.class, type),
-          List.of(raw.getEnumConstants())) ? Proof.ALWAYS : Proof.NEVER;
+      return keepsAll(type, List.of(raw.getEnumConstants())) ? Proof.ALWAYS : Proof.NEVER;
+    } else if (isIn(writer, "com.fasterxml.jackson.datatype.jsr310.")) {
+      List<Object> fine = FINE_TIMES.stream().filter(raw::isInstance).toList();
+      return !fine.isEmpty() && keepsAll(type, fine) ? Proof.ALWAYS : Proof.NEVER;
     } else if (config.findConfigOverride(raw) != null || !isStandard(writer) || !isStandard(reader)
         || HARMFUL_ON_CLASSES.stream().anyMatch(annotations::hasAnnotation)) {
       return Proof.NEVER;
@@ -168,10 +192,10 @@ final class Proofs {
     } else if (raw == Date.class) {
       return mapper.isEnabled(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS) ? Proof.ofClass(raw) : Proof.NEVER;
     } else if (raw == Object.class) {
-      return config.hasSomeOfFeatures(UNTYPED_FEATURES) ? Proof.NEVER : Proof.UNTYPED;
+      return Proof.UNTYPED;
     } else if (raw.isArray()) {
       return Proof.ofArray(of(type.getContentType()));
-    } else if (StateField.isOfJdk(raw)) {
+    } else if (JdkClasses.isOfJdk(raw)) {
       return ofContainer(type);
     }
     return writer instanceof BeanSerializerBase properties && reader instanceof BeanDeserializer bean
@@ -199,6 +223,10 @@ final class Proofs {
         && isStandard(reading.findKeyDeserializer(key, null));
   }
 
+  private boolean keepsAll(JavaType type, List<?> values) throws IOException {
+    return keepsConstants(mapper.getTypeFactory().constructCollectionType(List.class, type), values);
+  }
+
   private boolean keepsConstants(JavaType type, Object constants) throws IOException {
     return constants.equals(mapper.readValue(mapper.writerFor(type).writeValueAsBytes(constants), type));
   }
@@ -220,6 +248,7 @@ final class Proofs {
         return Proof.NEVER;
       } else if (read != null) { // otherwise it is a helper's result, which readers skip
         if (!read.getType().equals(written.getType()) || !isHarmless(read.getMember()) || read.isIgnorable()
+            || read.isRequired() && ((BeanPropertyWriter) written).willSuppressNulls()
             || read.getMember() instanceof AnnotatedWithParams method && method.getParameterCount() == 0) {
           return Proof.NEVER;
         }
@@ -246,7 +275,7 @@ final class Proofs {
     return ALL.contains(include) || include == JsonInclude.Include.NON_NULL;
   }
 
-  private static boolean isScalar(Class<?> type) {
+  static boolean isScalar(Class<?> type) {
     return type.isPrimitive() || SCALARS.contains(type) || type.getPackageName().equals("java.time") && !type.isArray();
   }
 

@@ -10,12 +10,14 @@ import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.reflect.JdkClasses;
 import io.borough.impl.reflect.PrivateFields;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.StreamSupport;
 
 /**
  * A field that holds a part of its class's state: it is neither transient nor excluded by an annotation.
@@ -24,7 +26,6 @@ import java.util.Set;
  * @param inJson whether Jackson writes a property of this name, or the whole object as one value
  */
 record StateField(Field field, String name, boolean inJson) {
-  static final String REMEDY = "mark it @JsonProperty, or transient if it is a cache";
   private static final ClassValue<List<StateField>> OF_CLASS = new ClassValue<>() {
     @Override
     protected List<StateField> computeValue(Class<?> type) {
@@ -38,7 +39,7 @@ record StateField(Field field, String name, boolean inJson) {
   }
 
   static List<StateField> find(ObjectMapper mapper, Class<?> type) {
-    if (isOfJdk(type)) {
+    if (JdkClasses.isOfJdk(type)) {
       return List.of();
     }
     BeanDescription writing = mapper.getSerializationConfig().introspect(mapper.constructType(type));
@@ -57,6 +58,11 @@ record StateField(Field field, String name, boolean inJson) {
     }
     JsonIgnoreProperties.Value listed =
         mapper.getSerializationConfig().getDefaultPropertyIgnorals(type, writing.getClassInfo());
+    for (AnnotatedField each : writing.getClassInfo().fields()) {
+      if (isHiddenByHelper(writing, each)) {
+        ignored.remove(each.getName());
+      }
+    }
     ignored.addAll(listed == null ? Set.of() : listed.getIgnored());
     List<StateField> fields = new ArrayList<>();
     for (AnnotatedField each : writing.getClassInfo().fields()) { // also inherited; neither static nor synthetic
@@ -69,13 +75,24 @@ record StateField(Field field, String name, boolean inJson) {
     return List.copyOf(fields);
   }
 
-  static boolean isOfJdk(Class<?> type) {
-    return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
+  /** Jackson drops a field with an ignored method of its name, also if that is not the field's getter. */
+  private static boolean isHiddenByHelper(BeanDescription owner, AnnotatedField field) {
+    return StreamSupport.stream(owner.getClassInfo().memberMethods().spliterator(), false)
+        .filter(each -> each.hasAnnotation(JsonIgnore.class) && each.getParameterCount() == 0
+            && each.getRawReturnType() != field.getRawType())
+        .anyMatch(each -> each.getName().equalsIgnoreCase("get" + field.getName())
+            || each.getName().equalsIgnoreCase("is" + field.getName()));
+  }
+
+  /** Returns the refusal's words for a field that is not in the JSON. */
+  String loss() {
+    return "is not restored from the JSON: mark it @JsonProperty, or "
+        + (field.getDeclaringClass().isRecord() ? "@JsonIgnore if it may be lost" : "transient if it is a cache");
   }
 
   private static boolean isExcluded(AnnotatedField field) {
     JsonProperty property = field.getAnnotation(JsonProperty.class);
-    return field.isTransient() || isOfJdk(field.getDeclaringClass()) || field.hasAnnotation(JsonIgnore.class)
+    return field.isTransient() || JdkClasses.isOfJdk(field.getDeclaringClass()) || field.hasAnnotation(JsonIgnore.class)
         || field.hasAnnotation(JacksonInject.class) || field.hasAnnotation(JsonBackReference.class)
         || field.getRawType().isAnnotationPresent(JsonIgnoreType.class)
         || property != null && property.access() == JsonProperty.Access.WRITE_ONLY;

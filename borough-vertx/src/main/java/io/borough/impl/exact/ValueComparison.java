@@ -4,12 +4,19 @@ import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.ser.std.JsonValueSerializer;
 import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.reflect.JdkClasses;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URL;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
@@ -32,18 +39,19 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 
 /**
  * Compares an object with what was read from its JSON, field by field: an application's {@code equals} may be missing
  * or compare only an id. The first difference refuses the value.
  */
 final class ValueComparison {
-  private static final String COMPUTED = ", because a constructor, a getter, a setter or an annotation changes it: let"
-      + " them keep it, and compute in another method";
+  private static final String COMPUTED = ", because a constructor, a getter, a setter, an annotation or a setting of the"
+      + " mapper changes it: let them keep it, and compute in another method";
+  private static final String SHIFTED = ", because of its format: declare an Instant, or disable the mapper's"
+      + " WRITE_DATES_AS_TIMESTAMPS and ADJUST_DATES_TO_CONTEXT_TIME_ZONE";
+  private static final Set<String> WITHOUT_DATA = Set.of("java.util.concurrent.locks", "java.util.logging");
   private static final Set<Object> EMPTY =
       Set.of(Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());
 
@@ -59,8 +67,8 @@ final class ValueComparison {
     @Override
     protected Boolean computeValue(Class<?> type) {
       try {
-        return !type.isRecord() && !(JsonMappers.current().getSerializerProviderInstance()
-            .findValueSerializer(type) instanceof BeanSerializerBase);
+        JsonSerializer<?> writer = JsonMappers.current().getSerializerProviderInstance().findValueSerializer(type);
+        return !type.isRecord() && !(writer instanceof BeanSerializerBase || writer instanceof JsonValueSerializer);
       } catch (JsonMappingException e) { // it is not in the JSON
         return false;
       }
@@ -87,6 +95,15 @@ final class ValueComparison {
     }
   }
 
+  /** Checks the fields of a generic class that have no type parameter in their type. The others are read as JSON. */
+  static void checkFixedFields(Object written, Object read) {
+    for (StateField each : StateField.of(written.getClass())) {
+      if (each.field().getGenericType() instanceof Class<?>) {
+        check(each.name(), each.in(written), each.in(read));
+      }
+    }
+  }
+
   private void compare(Object written, Object read) {
     if (written == read || written instanceof String && written.equals(read)) {
       return;
@@ -106,15 +123,23 @@ final class ValueComparison {
     } else if (written instanceof Map.Entry<?, ?> entry && read instanceof Map.Entry<?, ?> other) {
       compareKeys(entry.getKey(), other.getKey());
       compare(entry.getValue(), other.getValue());
-    } else if (!isJson(written) || !isJson(read)) { // the numbers of JSON have no classes to keep
+    } else if (isJson(written) && isJson(read)) { // whose numbers have no classes to keep
+      expect(treeOf(written).equals(treeOf(read)), "is read with another value" + COMPUTED);
+    } else {
       compareObjects(written, read);
-    } else if (!isInJson()) {
-      expect(textOf(written).equals(textOf(read)), "is read with another value" + COMPUTED);
     }
   }
 
   private static boolean isJson(Object value) {
     return value instanceof JsonObject || value instanceof JsonArray || value instanceof JsonNode;
+  }
+
+  private static JsonNode treeOf(Object json) {
+    try {
+      return JsonMappers.current().readValue(JsonMappers.current().writeValueAsBytes(json), JsonNode.class);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static String textOf(Object value) {
@@ -135,8 +160,9 @@ final class ValueComparison {
       compare(optional.orElse(null), ((Optional<?>) read).orElse(null));
     } else if (written instanceof AtomicReference<?> reference) {
       compare(reference.get(), ((AtomicReference<?>) read).get());
-    } else if (StateField.isOfJdk(type) || written instanceof Enum<?> || written instanceof Buffer) {
-      expect(isSameScalar(written, read), "is read with another value" + COMPUTED);
+    } else if (JdkClasses.isOfJdk(type) || written instanceof Enum<?> || written instanceof Buffer) {
+      boolean isZoned = written instanceof ZonedDateTime || written instanceof OffsetDateTime;
+      expect(isSameScalar(written, read), "is read with another value" + (isZoned ? SHIFTED : COMPUTED));
     } else if (!isEqualInOwnForm(written, read) && (written instanceof Record || isFirstVisit(written, read))) {
       compareFields(written, read);
     }
@@ -155,9 +181,9 @@ final class ValueComparison {
     } else if (HAS_EQUALS.get(written.getClass()) || written.getClass().isArray()) {
       return Objects.deepEquals(written, read);
     }
-    boolean hasText = written instanceof Number || written instanceof CharSequence || written instanceof AtomicBoolean
-        || written instanceof Pattern;
-    return !hasText || written.toString().equals(read.toString()); // a lock has nothing to compare
+    boolean holdsNothing = written.getClass() == Object.class
+        || WITHOUT_DATA.contains(written.getClass().getPackageName());
+    return holdsNothing || written.toString().equals(read.toString());
   }
 
   private void compareFields(Object written, Object read) {
@@ -182,7 +208,7 @@ final class ValueComparison {
   }
 
   private void compareKeys(Object written, Object read) {
-    if (written != null && !StateField.isOfJdk(written.getClass()) && written.getClass().isInstance(read)
+    if (written != null && !JdkClasses.isOfJdk(written.getClass()) && written.getClass().isInstance(read)
         && HAS_EQUALS.get(written.getClass()) && !written.equals(read) && isInJson()) {
       refuse("has a key of " + written.getClass().getName() + " that is read as another key: give that class a"
           + " @JsonValue text and a @JsonCreator that reads it, or use a list");
@@ -272,7 +298,7 @@ final class ValueComparison {
 
   private void refuse(String difference) {
     throw new ChangedValue(place() + " "
-        + (isInJson() ? difference : "is not restored from the JSON: " + StateField.REMEDY),
+        + (isInJson() ? difference : field.loss()),
         field != null && field.field().isAnnotationPresent(JsonRawValue.class));
   }
 }

@@ -25,8 +25,7 @@ public final class PrivateFields {
    * @param consequence a clause that says what users lose
    */
   public static void warn(Class<?> caller, Class<?> owner, String field, String consequence) {
-    ClassLoader loader = owner.getClassLoader();
-    if (loader != null && loader != ClassLoader.getPlatformClassLoader() && WARNED.get(owner).add(field)) {
+    if (!JdkClasses.isOfJdk(owner) && WARNED.get(owner).add(field)) {
       LOG.warn("Borough cannot use the field " + owner.getName() + "." + field + ", so " + consequence + ". "
           + remedy(caller.getModule(), owner));
     }

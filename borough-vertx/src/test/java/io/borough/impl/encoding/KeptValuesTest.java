@@ -46,14 +46,14 @@ class KeptValuesTest {
 
   record Content(Map<String, Integer> items) {}
 
-  /** Its constructor changes each object anew, and refuses some that it has made. */
+  /** Its constructor changes some objects anew, and refuses some that it has made. */
   record Line(String product, int count) {
     Line {
       if (count > 90) {
         throw new IllegalArgumentException("too many");
       }
-      product = product + "!";
-      count++;
+      product = product.endsWith("!") ? product : product + "!";
+      count += count > 85 ? 1 : 0;
     }
   }
 

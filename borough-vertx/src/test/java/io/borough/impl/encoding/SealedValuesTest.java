@@ -191,6 +191,14 @@ class SealedValuesTest {
   non-sealed interface Branch extends Open {}
 
   @Test
+  void theNameOfAVariantIsNeitherAMissingFieldNorAnUnknownOne() {
+    assertThat(read(Codec.of(Active.class), "{'cents':5,'added':1}")).isEqualTo(ACTIVE);
+    assertThat(read(Codec.of(Active.class), "{'type':'Active'}")).isEqualTo(new Active(0));
+    assertThatIllegalArgumentException().isThrownBy(() -> read(Codec.of(Standing.class), "{'type':'Active','cnts':5}"))
+        .withMessageContainingAll("cnts", "cents");
+  }
+
+  @Test
   void aClashIsRefusedOnlyWhereTheSealedTypeIsDeclared() {
     Map.of(Twins.class, "@JsonTypeName", Typed.class, "@JsonProperty(\"kind\")", Open.class, "make it sealed")
         .forEach((type, remedy) ->

@@ -145,7 +145,7 @@ class ServiceInterfaceTest {
     POINTS.publish(new Point(3, 4));
     assertThat(heard).containsExactly(new Point(1, 2), new Point(3, 4));
     assertThat(plane().path(List.of()).result()).isNull();
-    Payload request = Payload.of(new JsonArray().add(new JsonArray().add(new JsonObject())));
+    Payload request = Payload.of(JsonArray.of(JsonArray.of(JsonObject.of("x", 0, "y", 0))));
     request.headers().set(ServiceActor.METHOD, "path");
     assertThat(serve(request).result().headers().get("content-type")).isEqualTo("application/x-ndjson");
   }
@@ -164,7 +164,7 @@ class ServiceInterfaceTest {
     assertThat(refusal("fly", null).reason()).isEqualTo("UNKNOWN_METHOD");
     assertThat(refusal(null, null)).hasMessageContaining("borough-method").hasMessageContaining("sorted");
     assertThat(refusal("move", new JsonArray().add(1)).reason()).isEqualTo("UNREADABLE_ARGUMENTS");
-    assertThat(refusal("move", new JsonArray().add(new JsonObject()).addNull().add(1)))
+    assertThat(refusal("move", JsonArray.of(JsonObject.of("x", 0, "y", 0)).addNull().add(1)))
         .hasMessageContaining("Plane.move").hasMessageContaining("null is no int");
     assertThat(refusal("named", new JsonObject().put("x", "one"))).hasMessageContaining("one");
     assertThat(refusal("named", "text").status()).isEqualTo(400);
@@ -195,13 +195,13 @@ class ServiceInterfaceTest {
       {"width":-1}                                | value 2: a width is not negative
       {"width":"wide"}                            | value 2, field width: "wide" is no int
       {"width":{}}                                | value 2, field width: an object is no int
-      {"points":[{},{"x":1.5}]}                   | value 2, field points[1].x: 1.5 is no int
+      {"points":[{"x":0,"y":0},{"x":1.5}]}        | value 2, field points[1].x: 1.5 is no int
       {"points":[7]}                              | value 2, field points[0]: 7 is no Point
       {"points":true}                             | value 2, field points: true is no array
       {"colour":"GREY"}                           | value 2, field colour: "GREY" is no Colour; there are [RED, BLUE]
       {"end":{"type":"star"}}                     | value 2, field end: "star" is no type of Shape; there are [dot]
       {"end":{}}                                  | value 2, field end: the object names no type of Shape
-      {"end":{"type":"dot","name":"a"}}           | value 2, field end.size: is missing
+      {"end":{"type":"dot","name":"a"}}           | value 2, field end: the required field size of Dot is missing
       {"end":{"type":"dot","size":1,"name":null}} | value 2, field end.name: must not be null
       []                                          | value 2: an array is no Line
       """)

@@ -5,10 +5,12 @@ import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
@@ -23,6 +25,7 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.Trials;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.math.BigDecimal;
 import java.sql.Timestamp;
@@ -36,7 +39,9 @@ import java.util.Comparator;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -45,6 +50,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -93,6 +99,67 @@ public class ChangedValuesTest {
 
   record Dated(@JsonFormat(pattern = "yyyy") Date day) {}
 
+  record Audit(JsonArray trail) {
+    Audit {
+      trail.add("seen");
+    }
+  }
+
+  record Flipped(byte[] bits) {
+    Flipped {
+      bits[0] ^= 1;
+    }
+  }
+
+  record Titled<T>(T content, String name) {
+    Titled {
+      name = "Dr. " + name;
+    }
+  }
+
+  static final class Sku {
+    @JsonValue
+    private final String code;
+    private int count;
+
+    @JsonCreator
+    Sku(String code) {
+      this.code = code;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Sku sku && sku.code.equals(code);
+    }
+
+    @Override
+    public int hashCode() {
+      return code.hashCode();
+    }
+  }
+
+  static final class Measured {
+    public String name;
+    private final LongSummaryStatistics statistics = new LongSummaryStatistics();
+    private final ReentrantLock lock = new ReentrantLock();
+  }
+
+  static final class Keeper {
+    private List<Dog> dogs = List.of();
+
+    public List<Dog> getDogs() {
+      return dogs;
+    }
+
+    public void setDogs(List<Dog> dogs) {
+      this.dogs = dogs;
+      dogs.forEach(dog -> dog.keeper = this);
+    }
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Demanding(@JsonProperty(required = true) String note) {}
+
   /** Normalizes, which changes nothing the second time. */
   record Tidy(String name, List<String> tags, byte[] key) {
     Tidy {
@@ -115,6 +182,7 @@ public class ChangedValuesTest {
   record Order(List<Checked> lines, Map<DayOfWeek, Optional<Checked>> byDay, Box<Checked> boxed, Sale next)
       implements Sale {
     Order {
+      Objects.requireNonNull(byDay, "byDay");
       lines = List.copyOf(lines);
     }
   }
@@ -125,6 +193,7 @@ public class ChangedValuesTest {
 
   static final class Dog extends Animal {
     public int tricks = 3;
+    private transient Keeper keeper;
   }
 
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -329,10 +398,14 @@ public class ChangedValuesTest {
     unset.theme = null;
     Priced priced = new Priced();
     priced.price = 1;
+    Sku sku = new Sku("a");
+    sku.count = 2;
     return Stream.of(Map.entry("Prefixed.id", new Prefixed("1")), Map.entry("Masked.pin", new Masked("1234")),
             Map.entry("Extended.lines", new Extended(new ArrayList<>())), Map.entry("Settings.theme", unset),
             Map.entry("Sparse.tags", new Sparse(List.of())), Map.entry("Dated.day", new Dated(new Date(5))),
-            Map.entry("Priced.price", priced))
+            Map.entry("Priced.price", priced), Map.entry("Audit.trail", new Audit(new JsonArray())),
+            Map.entry("Flipped.bits", new Flipped(new byte[1])), Map.entry("Sku.count", sku),
+            Map.entry("Titled.name", new Titled<>(new Key("x"), "Ada")))
         .map(each -> DynamicTest.dynamicTest(each.getKey(), () -> assertThatThrownBy(
             () -> ViewRow.of("key", each.getValue())).hasMessageContainingAll(each.getKey(), "another method")));
   }
@@ -342,6 +415,30 @@ public class ChangedValuesTest {
     Extended extended = new Extended(new ArrayList<>());
     assertThatThrownBy(() -> Codec.of(Extended.class).encode(extended)).hasMessageContaining("Extended.lines");
     assertThat(extended.lines()).containsExactly("fee");
+    Keeper keeper = new Keeper();
+    keeper.setDogs(List.of(new Dog()));
+    Codec.of(Keeper.class).encode(keeper);
+    assertThat(keeper.dogs.getFirst().keeper).isSameAs(keeper);
+  }
+
+  @Test
+  void dataInAFieldOutsideOfTheJsonIsRefusedAndALockIsNot() {
+    Measured measured = new Measured();
+    assertThat(Codec.of(Measured.class).encode(measured)).hasToString("{\"name\":null}");
+    measured.statistics.accept(500);
+    assertThatThrownBy(() -> Codec.of(Measured.class).encode(measured)).hasMessageContaining("Measured.statistics");
+  }
+
+  @Test
+  void aValueThatOmitsWhatItsClassDemandsIsNotStored() {
+    assertThatThrownBy(() -> Codec.of(Demanding.class).encode(new Demanding(null))).hasMessageContaining("note");
+  }
+
+  @Test
+  void aMapAsABodyHasTheKeysThatAreRead() {
+    node.borough().turns("Codes", turn -> Future.succeededFuture(Payload.of(Map.of(new Code("a"), 1))));
+    assertThat(node.post("Codes", "").body()).isEqualTo("{\"a\":1}");
+    assertThatThrownBy(() -> Payload.of(Map.of(1, "number", "1", "text"))).hasMessageContaining("two keys");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -21,6 +22,7 @@ import io.borough.testing.NodeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -97,6 +99,22 @@ public class LossyClassesTest {
   static final class Discounted extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
     public int percent;
+  }
+
+  static final class Bill {
+    public String owner;
+    public Instant paid;
+
+    @JsonIgnore
+    public boolean isPaid() {
+      return paid != null;
+    }
+  }
+
+  record Document(String eTag) {
+    public String getETag() {
+      return eTag;
+    }
   }
 
   record Ledger(Map<String, List<Optional<Balance>>> balances) {}
@@ -206,7 +224,8 @@ public class LossyClassesTest {
     return Stream.of(refused(Balance.class, "Balance.cents"), refused(Bare.class, "Bare.cents"),
         refused(OnlySet.class, "OnlySet.cents"), refused(OnlyCreated.class, "OnlyCreated.cents"),
         refused(Door.class, "Door.isOpen"), refused(Noted.class, "Noted.notes"), refused(Derived.class, "Derived.id"),
-        refused(Ledger.class, "Balance.cents"), refused(Plan.class, "Balance.cents"));
+        refused(Ledger.class, "Balance.cents"), refused(Plan.class, "Balance.cents"),
+        refused(Bill.class, "Bill.paid"));
   }
 
   private static <T> DynamicTest refused(Class<T> type, String field) {
@@ -252,6 +271,7 @@ public class LossyClassesTest {
     assertThat(Stream.of("a", "b", "c", "d", "e").map(line -> await(shop.add(line)))).containsExactly(1, 2, 3, 4, 5);
     Person ada = new Person("Ada", true, "Countess", new ArrayList<>(List.of("none")));
     assertThat(await(shop.meet(ada))).isEqualTo(ada);
+    assertThat(Codec.of(Document.class).encode(new Document("a"))).hasToString("{\"eTag\":\"a\",\"etag\":\"a\"}");
     Codec<Tagged> tags = Codec.of(Tagged.class);
     assertThat(tags.decode(tags.encode(new Tagged())).all).containsExactly("new");
   }

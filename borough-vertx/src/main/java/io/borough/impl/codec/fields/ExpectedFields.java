@@ -22,6 +22,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.borough.impl.codec.sealed.SealedTypes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -98,7 +99,7 @@ public final class ExpectedFields {
     for (SettableBeanProperty each : properties.values()) {
       AnnotatedMember member = each.getMember();
       open |= member != null && Boolean.TRUE.equals(annotations.hasAnySetter(member));
-      if (!each.isIgnorable() && each.getInjectableValueId() == null
+      if (!each.isIgnorable() && each.getInjectableValueId() == null && !SealedTypes.isName(each)
           && !ignored.getIgnored().contains(each.getName()) && unwrapperOf(config, member) == null
           && (included.getIncluded() == null || included.getIncluded().contains(each.getName()))) {
         NullRule nulls = own.nullsOf(each);
@@ -143,13 +144,9 @@ public final class ExpectedFields {
     if (bean.getObjectIdReader() != null) {
       into.add(bean.getObjectIdReader().propertyName.getSimpleName());
     }
-    List<JavaType> named = new ArrayList<>(List.of(type));
-    type.getInterfaces().stream().filter(each -> each.getRawClass().isSealed()).forEach(named::add);
-    for (JavaType each : named) {
-      TypeDeserializer typeIds = config.findTypeDeserializer(each);
-      if (typeIds != null && typeIds.getPropertyName() != null) {
-        into.add(typeIds.getPropertyName());
-      }
+    TypeDeserializer typeIds = config.findTypeDeserializer(type);
+    if (typeIds != null && typeIds.getPropertyName() != null) {
+      into.add(typeIds.getPropertyName());
     }
   }
 

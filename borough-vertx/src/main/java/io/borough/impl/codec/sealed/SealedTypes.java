@@ -50,11 +50,6 @@ public final class SealedTypes extends SimpleModule {
     return writer.withAttribute(VariantWriter.class, VariantWriter.slotOf(declared));
   }
 
-  /** Returns whether an introspector or a modifier is this module's. Neither changes the components of a record. */
-  public static boolean owns(Object part) {
-    return part instanceof SealedIntrospector || part instanceof OwnName;
-  }
-
   /** Returns whether a property of a variant's deserializer only checks the name, and is no field of the class. */
   public static boolean isName(BeanProperty property) {
     return property.getMember() != null && property.getMember().getDeclaringClass() == OwnName.class;

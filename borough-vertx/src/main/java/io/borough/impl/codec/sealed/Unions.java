@@ -27,6 +27,7 @@ import com.fasterxml.jackson.databind.ser.BasicSerializerFactory;
 import com.fasterxml.jackson.databind.ser.Serializers;
 import com.fasterxml.jackson.databind.util.Converter;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.borough.impl.reflect.JdkClasses;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Modifier;
 import java.util.HashSet;
@@ -54,7 +55,7 @@ public final class Unions {
 
   /** Returns whether a class is sealed and abstract, and has no form from Java, an annotation or a module. */
   public boolean isUnion(Class<?> raw) {
-    if (!raw.isSealed() || isConcrete(raw) || isOfJdk(raw) || Throwable.class.isAssignableFrom(raw)
+    if (!raw.isSealed() || isConcrete(raw) || JdkClasses.isOfJdk(raw) || Throwable.class.isAssignableFrom(raw)
         || JsonSerializable.class.isAssignableFrom(raw)) {
       return false;
     }
@@ -106,7 +107,7 @@ public final class Unions {
 
   /** Returns whether a class is sealed and abstract, or permitted by another. It asks no mapper, and so is quick. */
   public static boolean mayBeNamed(Class<?> raw) {
-    return !isOfJdk(raw) && !raw.isEnum()
+    return !JdkClasses.isOfJdk(raw) && !raw.isEnum()
         && (raw.isSealed() && !isConcrete(raw) || sealedAbove(raw).findAny().isPresent());
   }
 
@@ -138,10 +139,6 @@ public final class Unions {
 
   static boolean isConcrete(Class<?> type) {
     return type.isEnum() || !Modifier.isAbstract(type.getModifiers());
-  }
-
-  static boolean isOfJdk(Class<?> type) {
-    return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
   }
 
   /** Returns whether the annotations of a class or a field say how its values are written or read. */

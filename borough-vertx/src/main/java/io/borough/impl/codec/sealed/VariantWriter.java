@@ -21,6 +21,7 @@ import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.MapSerializer;
 import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.borough.impl.reflect.JdkClasses;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Map;
@@ -61,7 +62,7 @@ final class VariantWriter extends BeanSerializerBase {
   }
 
   private boolean isOpen(JavaType slot) {
-    return slot.isTypeOrSuperTypeOf(handledType()) && Unions.isOfJdk(slot.getRawClass());
+    return slot.isTypeOrSuperTypeOf(handledType()) && JdkClasses.isOfJdk(slot.getRawClass());
   }
 
   @Override
