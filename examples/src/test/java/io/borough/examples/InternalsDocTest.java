@@ -57,7 +57,7 @@ class InternalsDocTest {
     }
 
     boolean declares(String method) {
-      return method == null || Pattern.compile("(?m)^ +(?!return |throw |new |else )(?:@\\w+ )?(?:[\\w<>\\[\\],.? ]+ )"
+      return method == null || Pattern.compile("(?m)^ +(?!return |throw |new |else )(?:@\\w+ )?(?:[\\w@<>\\[\\],.? ]+ )"
           + Pattern.quote(method) + "\\(").matcher(source).find();
     }
   }
