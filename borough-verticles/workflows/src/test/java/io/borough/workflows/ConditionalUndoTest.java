@@ -154,6 +154,10 @@ class ConditionalUndoTest {
   @ValueSource(booleans = {true, false})
   void anUndoThatCanNeverMakeACallBlocksItsRun(boolean isNamed) {
     List<BiFunction<Flow, String, Step<?>>> mistakes = List.of(
+        (flow, input) -> {
+          Undo<Till, String> kept = (till, receipt) -> receipt.concat(input);
+          return flow.callBlockingTask("pay", Till.class, till -> till.charge("ann")).undo(kept);
+        },
         (flow, input) -> flow.callBlockingTask("pay", Till.class, till -> till.charge("ann"))
             .undo((till, receipt) -> receipt.concat(input)),
         (flow, _) -> flow.callBlockingTask("pay", Till.class, till -> till.charge("ann")).undo(till -> { }));

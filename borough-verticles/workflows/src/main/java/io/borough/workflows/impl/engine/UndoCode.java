@@ -14,15 +14,19 @@ import java.lang.classfile.instruction.BranchInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.LabelTarget;
 import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.DirectMethodHandleDesc;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Tells an undo that has decided to do nothing from one that can never make a call, such as a lambda that calls the
- * real bank instead of its argument. It reads the function's code if that is written within the call of {@code undo}.
+ * real bank instead of its argument. It reads the function's code if that is written within the call of {@code undo},
+ * or for a variable of the calling method.
  *
  * <p>Thread: that of the run.
  */
@@ -64,17 +68,24 @@ final class UndoCode {
     return code.elementStream().filter(Instruction.class::isInstance).map(Instruction.class::cast);
   }
 
-  /** Returns the method of the lambda that is made right before an instruction, unless a jump leads between them. */
+  /**
+   * Returns the method of the lambda that is made right before an instruction, unless a jump leads between them. If a
+   * variable is loaded there, it is the lambda of the variable's last assignment.
+   */
   private static Optional<DirectMethodHandleDesc> functionBefore(CodeModel code, int index) {
     int end = 0;
     Instruction last = null;
+    Map<Integer, Instruction> assigned = new HashMap<>(); // by slot; null if not known
     for (CodeElement element : code) {
       if (element instanceof Instruction instruction) {
         if (end >= index) {
           break;
         }
         end += instruction.sizeInBytes();
-        last = instruction;
+        if (instruction instanceof StoreInstruction store) {
+          assigned.put(store.slot(), last);
+        }
+        last = instruction instanceof LoadInstruction load ? assigned.get(load.slot()) : instruction;
       } else if (element instanceof LabelTarget && isJumpTarget(code, element)) {
         last = null;
       }
