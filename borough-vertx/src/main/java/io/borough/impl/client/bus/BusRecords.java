@@ -3,15 +3,18 @@ package io.borough.impl.client.bus;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.encoding.WrittenRecord;
+import io.borough.impl.log.EscapingLog;
 import io.borough.impl.transport.bus.MessageInternals;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.shareddata.ClusterSerializable;
 import java.io.Serializable;
+import java.security.CodeSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -23,31 +26,33 @@ import java.util.function.Function;
 
 /**
  * Lets an event bus carry the records that Vert.x would refuse, as their class's name and their JSON. A receiver gets
- * an equal record, or the JSON if it lacks the class. No other class than a record's is read by its name.
+ * an equal record, or the JSON unless it has itself sent a record from the jar or directory that has the class.
  *
  * <p>Thread: any.
  */
 final class BusRecords implements MessageCodec<Object, Object> {
   static final String NAME = "borough-record";
 
+  private static final EscapingLog LOG = new EscapingLog(BusRecords.class);
   private static final int VERSION = 1;
   private static final ScopedValue<Boolean> KEEPS_JSON = ScopedValue.newInstance();
   private static final Map<EventBus, BusRecords> OF_BUSES = new IdentityHashMap<>(); // guarded by itself
 
   private final Function<Object, String> applicationSelector;
   private final Function<Object, String> selector = this::select;
-  private final Set<ClassLoader> loaders = Collections.newSetFromMap(new WeakHashMap<>()); // guarded by itself
+  private final boolean isClustered;
+  private final Map<ClassLoader, Set<String>> sent = new WeakHashMap<>(); // the sources of records; guarded by itself
   private final Set<Object> uses = new HashSet<>(); // guarded by OF_BUSES
 
-  private BusRecords(Function<Object, String> applicationSelector) {
+  private BusRecords(Function<Object, String> applicationSelector, boolean isClustered) {
     this.applicationSelector = applicationSelector;
-    loaders.add(BusRecords.class.getClassLoader());
+    this.isClustered = isClustered;
   }
 
   /** Lets a bus carry records until the returned task is run. The application's own codecs come first. */
-  static Runnable use(EventBus bus) {
+  static Runnable use(EventBus bus, boolean isClustered) {
     synchronized (OF_BUSES) {
-      BusRecords records = OF_BUSES.computeIfAbsent(bus, BusRecords::install);
+      BusRecords records = OF_BUSES.computeIfAbsent(bus, _ -> install(bus, isClustered));
       if (records == null) {
         return () -> { };
       }
@@ -57,12 +62,12 @@ final class BusRecords implements MessageCodec<Object, Object> {
     }
   }
 
-  private static BusRecords install(EventBus bus) {
+  private static BusRecords install(EventBus bus, boolean isClustered) {
     Function<Object, String> present = MessageInternals.codecSelector(bus);
     if (present == null) {
       return null;
     }
-    BusRecords records = new BusRecords(present);
+    BusRecords records = new BusRecords(present, isClustered);
     bus.unregisterCodec(NAME).registerCodec(records).codecSelector(records.selector);
     return records;
   }
@@ -95,11 +100,19 @@ final class BusRecords implements MessageCodec<Object, Object> {
         || body instanceof ClusterSerializable) {
       return chosen;
     }
-    WrittenRecord.of(body); // refuses at the sender, where a clustered bus would only let the request time out
-    synchronized (loaders) {
-      loaders.add(body.getClass().getClassLoader());
+    if (isClustered) {
+      WrittenRecord.of(body); // refuses at the sender, where such a bus would only let the request time out
+    }
+    synchronized (sent) {
+      sent.computeIfAbsent(body.getClass().getClassLoader(), _ -> new HashSet<>()).add(sourceOf(body.getClass()));
     }
     return NAME;
+  }
+
+  /** Returns the jar or directory of a class. One that has none is a source of its own. */
+  private static String sourceOf(Class<?> type) {
+    CodeSource source = type.getProtectionDomain().getCodeSource();
+    return source == null || source.getLocation() == null ? type.getName() : source.getLocation().toString();
   }
 
   /** The class of a generic record does not tell what its components are. */
@@ -136,14 +149,30 @@ final class BusRecords implements MessageCodec<Object, Object> {
         : JsonValues.fromBody(WrittenRecord.of(body).json(), body.getClass())[0];
   }
 
+  /** Returns a failure as the body: Vert.x fails a request by it, and would never end one whose reply throws. */
   private Object read(WrittenRecord written) {
+    Class<?> type = sentBeside(written.className());
+    try {
+      return type == null ? written.json().tree() : BusValues.read(written.json(), type);
+    } catch (IllegalArgumentException e) {
+      String problem = "a message cannot be read as the record " + written.className() + ": " + e.getMessage();
+      LOG.warn(problem);
+      return new ReplyException(ReplyFailure.ERROR, problem);
+    }
+  }
+
+  /** Returns the record of a name if this bus has sent one from the same jar or directory; otherwise null. */
+  private Class<?> sentBeside(String name) {
     List<ClassLoader> known = new ArrayList<>();
     known.add(Thread.currentThread().getContextClassLoader());
-    synchronized (loaders) {
-      known.addAll(loaders);
+    synchronized (sent) {
+      known.addAll(sent.keySet());
     }
-    return known.stream().map(loader -> recordNamed(written.className(), loader)).filter(Objects::nonNull).findFirst()
-        .map(type -> JsonValues.fromBody(written.json(), type)[0]).orElseGet(written.json()::tree);
+    return known.stream().map(loader -> recordNamed(name, loader)).filter(Objects::nonNull).filter(type -> {
+      synchronized (sent) {
+        return sent.getOrDefault(type.getClassLoader(), Set.of()).contains(sourceOf(type));
+      }
+    }).findFirst().orElse(null);
   }
 
   private static Class<?> recordNamed(String name, ClassLoader loader) {

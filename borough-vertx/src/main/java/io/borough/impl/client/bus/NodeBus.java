@@ -40,7 +40,7 @@ public final class NodeBus {
 
   /** Uses the codecs of a Vert.x and heals its bus, until the returned task is run. */
   private static Runnable use(Vertx vertx) {
-    List<Runnable> uses = List.of(BusRecords.use(vertx.eventBus()),
+    List<Runnable> uses = List.of(BusRecords.use(vertx.eventBus(), vertx.isClustered()),
         BusTypes.use(MessageInternals.defaultCodecs(vertx.eventBus())), SharedConsumers.of(vertx).keepHealed());
     return () -> uses.forEach(Runnable::run);
   }
