@@ -1,11 +1,15 @@
 package io.borough.impl.encoding;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.EncodeException;
+import io.vertx.core.json.jackson.JacksonCodec;
+import java.io.IOException;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -66,18 +70,34 @@ public final class JsonDepth {
     if (json.length() <= 2 * levels) {
       return false;
     }
-    byte[] bytes = json.getBytes();
     boolean quoted = false;
     int depth = 0;
-    for (int i = 0; i < bytes.length && depth <= levels; i++) {
-      switch (bytes[i]) {
+    for (int i = 0, length = json.length(); i < length && depth <= levels; i++) {
+      switch (json.getByte(i)) {
         case '\\' -> i++;
         case '"' -> quoted = !quoted;
         case '{', '[' -> depth += quoted ? 0 : 1;
         case '}', ']' -> depth -= quoted ? 0 : 1;
+        case '/', 0 -> {
+          if (!quoted) { // a comment, or UTF-16
+            return exceedsAsParsed(json, levels);
+          }
+        }
         default -> { }
       }
     }
     return depth > levels;
+  }
+
+  private static boolean exceedsAsParsed(Buffer json, int levels) {
+    try (JsonParser parser = JacksonCodec.createParser(json)) {
+      int depth = 0;
+      for (JsonToken token = parser.nextToken(); token != null && depth <= levels; token = parser.nextToken()) {
+        depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+      }
+      return depth > levels;
+    } catch (IOException e) { // any other fault is its reader's to report
+      return isCauseOf(e);
+    }
   }
 }
