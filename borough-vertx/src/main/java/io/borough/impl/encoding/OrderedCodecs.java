@@ -94,15 +94,14 @@ public final class OrderedCodecs {
   public static Buffer withoutScale(Codec<?> codec, Buffer key) {
     if (codec == SIMPLE.get(BigDecimal.class)) {
       return key.getBuffer(0, key.length() - OrderedDecimals.SCALE_BYTES);
-    } else if (codec instanceof RecordKeys<?> records && !records.components.isEmpty()) {
+    } else if (codec instanceof RecordKeys<?> records && !records.components.isEmpty()
+        && records.components.getLast().codec() == SIMPLE.get(BigDecimal.class)) {
       List<Buffer> parts = split(key);
-      Buffer number = withoutScale(records.components.getLast().codec(), parts.removeLast());
-      if (number != null) {
-        Buffer bytes = Buffer.buffer();
-        parts.forEach(part -> appendEscaped(bytes, part));
-        appendEscaped(bytes, number);
-        return bytes.getBuffer(0, bytes.length() - Short.BYTES); // the component goes on
-      }
+      Buffer number = parts.removeLast();
+      Buffer bytes = Buffer.buffer();
+      parts.forEach(part -> appendEscaped(bytes, part));
+      appendEscaped(bytes, number.getBuffer(0, number.length() - OrderedDecimals.SCALE_BYTES));
+      return bytes.getBuffer(0, bytes.length() - Short.BYTES); // the component goes on
     }
     return null;
   }

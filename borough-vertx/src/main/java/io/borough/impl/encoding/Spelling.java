@@ -17,9 +17,13 @@ import java.util.stream.Stream;
  * keeps its characters. Pure.
  */
 sealed interface Spelling {
-  /** The order of the sorted spelling, which is that of a TreeMap or a TreeSet of strings or numbers. */
-  Comparator<Spelling> ORDER = Comparator.comparing(Spelling::number, Comparator.nullsLast(BigDecimal::compareTo))
-      .thenComparing(Spelling::name).thenComparing(Spelling::sorted);
+  /** A part with its text, which is made once and not in each comparison. */
+  record Written(Spelling part, String text) {
+    /** The order of the sorted spelling, which is that of a TreeMap or a TreeSet of strings or numbers. */
+    static final Comparator<Written> ORDER =
+        Comparator.comparing((Written each) -> each.part.number(), Comparator.nullsLast(BigDecimal::compareTo))
+            .thenComparing(each -> each.part.name()).thenComparing(Written::text);
+  }
 
   /** Returns the number of the spellings of all equal keys, which may be huge. */
   double count();
@@ -82,9 +86,13 @@ sealed interface Spelling {
 
     @Override
     public List<String> all() {
-      List<List<String>> rows = List.of(List.of());
+      List<List<String>> rows = List.of(new ArrayList<>());
       for (Spelling part : parts) {
         List<String> texts = part.all();
+        if (!isUnordered && texts.size() == 1) { // without a copy, which would make a long array quadratic
+          rows.forEach(row -> row.add(texts.getFirst()));
+          continue;
+        }
         List<List<String>> longer = new ArrayList<>();
         for (List<String> row : rows) {
           for (int at = isUnordered ? 0 : row.size(); at <= row.size(); at++) {
@@ -101,8 +109,14 @@ sealed interface Spelling {
 
     @Override
     public String text(Function<Scalar, String> choice, boolean sorts) {
-      return join((sorts && isUnordered ? parts.stream().sorted(ORDER) : parts.stream())
-          .map(part -> part.text(choice, sorts)).toList());
+      List<Written> all = new ArrayList<>(parts.size());
+      for (Spelling part : parts) {
+        all.add(new Written(part, part.text(choice, sorts)));
+      }
+      if (sorts && isUnordered) {
+        all.sort(Written.ORDER);
+      }
+      return join(all.stream().map(Written::text).toList());
     }
 
     private String join(List<String> texts) {
