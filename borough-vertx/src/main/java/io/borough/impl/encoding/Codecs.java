@@ -28,6 +28,11 @@ public final class Codecs {
   /** A codec whose bytes follow from a type: they are its JSON, or else those of {@link Codec#ordered}. */
   interface Typed<T> extends Codec<T> {
     Type type();
+
+    /** Encodes a key to look for, without the check that it would be read as it was written. */
+    default Buffer encodeUnchecked(T value) {
+      return encode(value);
+    }
   }
 
   private Codecs() {}
@@ -40,11 +45,34 @@ public final class Codecs {
   public static <T> Codec<T> jackson(Class<T> type) {
     Objects.requireNonNull(type, "type");
     JsonValues.requireDatabind(type);
-    return json(type, value -> {
+    return new Checked<>(type, json(type, value -> {
       Buffer text = JacksonObjects.toStored(value, type);
       ExactValues.of(type).require(value, () -> JacksonObjects.fromStored(text, type));
       return text;
-    }, bytes -> JacksonObjects.fromUnseen(bytes, type));
+    }, bytes -> JacksonObjects.fromUnseen(bytes, type)));
+  }
+
+  /** The JSON codec of a class, which refuses to write what it would read as another value. */
+  private record Checked<T>(Class<T> type, Codec<T> checked) implements Typed<T> {
+    @Override
+    public Buffer encode(T value) {
+      return checked.encode(value);
+    }
+
+    @Override
+    public Buffer encodeUnchecked(T value) {
+      return JacksonObjects.toStored(Objects.requireNonNull(value, "value"), type);
+    }
+
+    @Override
+    public T decode(Buffer bytes) {
+      return checked.decode(bytes);
+    }
+
+    @Override
+    public String contentType() {
+      return ContentTypes.JSON;
+    }
   }
 
   static <T> Codec<T> of(Type type, String contentType, Function<T, Buffer> encode, Function<Buffer, T> decode) {

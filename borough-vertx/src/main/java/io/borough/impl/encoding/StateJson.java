@@ -7,6 +7,7 @@ import io.borough.impl.codec.PartsReader;
 import io.borough.impl.exact.ExactValues;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -42,6 +43,11 @@ final class StateJson<T> implements Codecs.Typed<T>, KeptValue.Source<T> {
   @Override
   public Buffer encode(T value, Consumer<KeptValue> parsed) {
     return codecFor(parsed).encode(value);
+  }
+
+  @Override
+  public Buffer encodeUnchecked(T value) {
+    return write.apply(Objects.requireNonNull(value, "value"));
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.borough.impl.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -9,6 +11,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.borough.codec.Codec;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -21,10 +24,14 @@ import java.time.OffsetDateTime;
 import java.time.Year;
 import java.time.YearMonth;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -163,5 +170,42 @@ class OrderedCodecsTest {
     assertThat(shapes.decode(shapes.encode(List.of(new Circle(1))))).containsExactly(new Circle(1));
     assertThatIllegalArgumentException().isThrownBy(() -> shapes.encode(List.of(new Unlisted(1))));
     assertThatIllegalArgumentException().isThrownBy(() -> StateCodecs.of(Shape.class).encode(new Unlisted(1)));
+  }
+
+  record Node(int id, Set<Node> of) {}
+
+  record Counted(UUID id, Status status) {
+    static final AtomicInteger READS = new AtomicInteger();
+
+    @Override
+    public UUID id() {
+      READS.incrementAndGet();
+      return id;
+    }
+  }
+
+  @Test
+  void theSpellingsOfALongOrDeepKeyAreFoundAtOnce() {
+    Node deep = IntStream.range(0, 24).boxed().reduce(new Node(0, Set.of()),
+        (below, id) -> new Node(id, Set.of(below, new Node(-1, Set.of()))), (one, _) -> one);
+    assertTimeoutPreemptively(Duration.ofSeconds(10), () -> {
+      assertThat(KeyPlaces.toRead(Codec.of(Node.class), deep)).isNotEmpty();
+      assertThat(KeyPlaces.toRead(Codec.jsonArray(), new JsonArray(Collections.nCopies(300_000, "a")))).hasSize(1);
+    });
+  }
+
+  @Test
+  void aPlainJsonKeyIsWrittenOnceForARead() {
+    assertThat(KeyPlaces.toRead(Codec.of(Counted.class), new Counted(new UUID(1, 2), Status.PAID))).hasSize(1);
+    assertThat(Counted.READS).hasValue(1);
+  }
+
+  @Test
+  void aCommentNeitherHidesNorAddsLevels() {
+    String deep = "[".repeat(900) + "]".repeat(900);
+    for (String comment : List.of("/*\"*/", "//\"\n", "/*" + "]".repeat(900) + "*/")) {
+      assertThatThrownBy(() -> JsonDepth.require("it", Buffer.buffer(comment + deep), 0)).hasMessageContaining("200");
+    }
+    JsonDepth.require("it", Buffer.buffer("/*" + deep + "*/[]"), 0);
   }
 }

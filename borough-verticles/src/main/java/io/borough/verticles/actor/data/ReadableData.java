@@ -394,7 +394,7 @@ public class ReadableData extends ReceivedCall
     return partition.limits().possible(places);
   }
 
-  static Buffer firstOf(List<Buffer> values) {
+  private static Buffer firstOf(List<Buffer> values) {
     return values.stream().filter(Objects::nonNull).findFirst().orElse(null);
   }
 

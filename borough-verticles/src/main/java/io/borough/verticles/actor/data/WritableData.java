@@ -158,8 +158,9 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
 
   @Override
   public <T> Future<T> update(List<Buffer> places, Function<Buffer, T> change) {
-    return places.size() == 1 ? updateKey(places.getFirst(), change)
-        : updateAll(possible(places), values -> change.apply(firstOf(values)));
+    List<Buffer> all = possible(places);
+    return all.size() == 1 ? updateKey(all.getFirst(), change)
+        : updateAll(all, values -> change.apply(KeyPlaces.only(all, values)));
   }
 
   @Override
