@@ -31,6 +31,15 @@ final class RowConversion {
     return left;
   }
 
+  /** Returns whether a key is that of the row. It is then rewritten where it lies, lest the walk meet it again. */
+  boolean isOfRow(List<Buffer> places) {
+    return places.contains(key);
+  }
+
+  Buffer key() {
+    return key;
+  }
+
   void notePut(Declaration target, Buffer storedKey, boolean expires) {
     if (storedKey.equals(key)) {
       expirySet = expires;

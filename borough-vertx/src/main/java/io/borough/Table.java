@@ -129,11 +129,13 @@ public final class Table<K, V> extends TableRange<K, V> {
   }
 
   private List<Buffer> placesToPut(K key, boolean expires) {
-    List<Buffer> places = places(key, KeyPlaces::toWrite);
     RowConversion conversion = declared.actor().conversion;
-    if (conversion != null) {
-      conversion.notePut(declared, places.getFirst(), expires);
+    if (conversion == null) {
+      return places(key, KeyPlaces::toWrite);
     }
+    List<Buffer> places = conversion.isOfRow(places(key, KeyPlaces::toRead)) ? List.of(conversion.key())
+        : places(key, KeyPlaces::toWrite);
+    conversion.notePut(declared, places.getFirst(), expires);
     return places;
   }
 
