@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.borough.ChangeOptions;
+import io.borough.Migration;
 import io.borough.Partition;
 import io.borough.PartitionActor;
 import io.borough.Payload;
@@ -15,6 +17,7 @@ import io.borough.Table;
 import io.borough.TableDeclaration;
 import io.borough.TableRange;
 import io.borough.Turn;
+import io.borough.TypedChangeStream;
 import io.borough.TypedPartition;
 import io.borough.TypedTurn;
 import io.borough.View;
@@ -25,6 +28,7 @@ import io.borough.error.ErrorCode;
 import io.borough.options.ActorOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -34,14 +38,17 @@ import java.time.YearMonth;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,6 +89,30 @@ public class TableKeysTest {
     @Override
     public Future<Payload> turn(Turn turn) {
       return SCRIPTS.remove(turn.payload().<String>body()).apply(this, turn).mapEmpty();
+    }
+  }
+
+  record User(String name) {
+    public String getName() {
+      return name.toLowerCase(Locale.ROOT);
+    }
+  }
+
+  record Loose(Map<String, Object> parts) {}
+
+  record Size(double n) {}
+
+  private static final class Migrated extends PartitionActor {
+    final Table<Size, String> sizes = declareTable("sizes", Codec.of(Size.class), Codec.string());
+
+    @Override
+    protected Future<Boolean> migrateState(Migration migration) {
+      return migration.forEachRow(sizes, (key, value) -> sizes.put(key, value + "!"));
+    }
+
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      return Future.succeededFuture();
     }
   }
 
@@ -276,5 +307,103 @@ public class TableKeysTest {
         .hasMessageContainingAll("Prefixed", "constructor")));
     await(write((actor, turn) -> actor.prefixed.delete(new Prefixed("1"))));
     assertThat(stored()).isEmpty();
+  }
+
+  @Test
+  void writesOfJsonKeysKeepTheirOrderAmongAllWritesOfTheirCaller() {
+    JsonObject id = JsonObject.of("id", 5);
+    Supplier<Future<List<Long>>> writes = () -> Future.all(typed.compareAndPut(id, "a", 0), typed.delete(id),
+        typed.put(USER_DAY, "1"), typed.put(DAY_USER, "2"), partition.put(Buffer.buffer("raw"), Buffer.buffer("r")),
+        typed.compareAndPut(USER_DAY, "3", Partition.PRESENT), partition.delete(USER_DAY.toBuffer()),
+        typed.compareAndPut(DAY_USER, "4", 0)).map(all -> all.list());
+    for (boolean onContext : List.of(false, true)) {
+      await(typed.put(DAY_USER, "0"));
+      Future<List<Long>> revisions = onContext ? partition.get(Buffer.buffer("raw")).compose(_ -> writes.get())
+          : writes.get();
+      assertThat(await(revisions)).isSorted();
+      assertThat(stored()).containsExactly("raw=r", DAY_USER + "=4");
+    }
+  }
+
+  @Test
+  void manyKeysLeaveNoFalseDeletesAndTooManyAreRefusedWithTheirStep() {
+    List<JsonObject> keys = IntStream.range(0, 834)
+        .mapToObj(i -> JsonObject.of("a", "" + i, "b", "", "c", "", "d", "", "e", "")).toList();
+    assertThat(failure(typed.getMany(keys))).hasMessageContainingAll("spellings", "fewer keys");
+    assertThat(failure(typed.putAll(List.of("0", "1", "2", "3", "4", "5", "6", "7", "8"),
+        value -> keys.get(Integer.parseInt(value))))).hasMessageContainingAll("spellings", "fewer keys");
+
+    long before = await(typed.put(DAY_USER, "a"));
+    List<String> changes = new CopyOnWriteArrayList<>();
+    Promise<Void> seen = Promise.promise();
+    TypedChangeStream<JsonObject, String> feed = typed.changes(new ChangeOptions().setSnapshot(true));
+    Promise<Void> open = Promise.promise();
+    feed.handler(change -> {
+      open.tryComplete();
+      if (change.key() != null && !"a".equals(change.value())) {
+        changes.add(change.key() + "=" + change.value());
+      }
+      if ("b".equals(change.value())) {
+        seen.tryComplete();
+      }
+    });
+    await(open.future());
+    assertThat(await(typed.put(USER_DAY, "b"))).isGreaterThan(before);
+    await(seen.future());
+    await(feed.close());
+    assertThat(changes).containsExactly(DAY_USER + "=null", USER_DAY + "=b");
+  }
+
+  @Test
+  void aKeyWhoseFormerPlaceIsThatOfAnotherKeyIsRefused() {
+    TypedPartition<User, String> users = partition.as(Codec.of(User.class), Codec.string());
+    await(users.put(new User("ada"), "a"));
+    for (Future<?> call : List.of(users.get(new User("ADA")), users.put(new User("ADA"), "b"),
+        users.delete(new User("ADA")))) {
+      assertThat(failure(call)).hasMessageContainingAll("User", "rename");
+    }
+    assertThat(stored()).containsExactly("{\"name\":\"ada\"}=a");
+  }
+
+  @Test
+  void aJsonKeyThatTheCheckRefusesIsStillReadAndDeleted() {
+    store("{\"id\":\"p1\"}", "a");
+    store("{\"parts\":{\"n\":5}}", "b");
+    TypedPartition<Prefixed, String> prefixed = partition.as(Codec.of(Prefixed.class), Codec.string());
+    TypedPartition<Loose, String> loose = partition.as(Codec.generic(new TypeReference<Loose>() {}), Codec.string());
+    Loose key = new Loose(Map.of("n", 5L));
+    assertThat(await(prefixed.get(new Prefixed("1")))).isEqualTo("a");
+    assertThat(await(loose.get(key))).isEqualTo("b");
+    assertThat(failureCode(loose.put(key, "c"))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    await(prefixed.delete(new Prefixed("1")));
+    await(loose.delete(key));
+    assertThat(stored()).isEmpty();
+  }
+
+  @Test
+  void anUpdateDoesNotMergeTwoEntriesOfEqualKeysAndAPutDoes() {
+    for (String prefix : List.of("", ":visits/")) {
+      store(prefix + USER_DAY, "3");
+      store(prefix + DAY_USER, "4");
+    }
+    assertThat(failure(turn((actor, turn) -> actor.visits.update(USER_DAY, value -> value + "!"))))
+        .hasMessageContaining("merge");
+    assertThat(failure(typed.compareAndPut(USER_DAY, "5", await(typed.getEntry(USER_DAY)).revision())))
+        .hasMessageContaining("merge");
+    assertThat(stored()).hasSize(4);
+    await(write((actor, turn) -> actor.visits.put(USER_DAY, "7")));
+    await(typed.put(USER_DAY, "7"));
+    assertThat(stored()).containsExactly(":visits/" + USER_DAY + "=7", USER_DAY + "=7");
+  }
+
+  @Test
+  void aMigrationRewritesEachRowWhereItLies() {
+    Partition old = NODE.borough().partition("migrated/1");
+    List<Buffer> rows = Stream.of("{\"n\":1.9999999999999998E23}", "{\"n\":2.0E23}", "{\"n\":2.14748365E9}")
+        .map(key -> Buffer.buffer(":sizes/" + key)).toList();
+    rows.forEach(row -> await(old.put(row, Buffer.buffer("a"))));
+    await(NODE.borough().deployActor("migrated/*", Migrated::new, new ActorOptions().setVersion(1)));
+    await(NODE.borough().request("migrated/1", Payload.of(null)));
+    assertThat(await(old.getMany(rows))).map(String::valueOf).containsExactly("a!", "a!", "a!");
   }
 }

@@ -34,6 +34,7 @@ public final class ClientState {
   private final Ticker ticker;
   private final NodeClock clock;
   private final ConflictCounts conflicts;
+  private final WriteLines writeLines = new WriteLines();
   private volatile Parts parts; // null while the node does not run
   private volatile WriteBundles bundles; // of the last parts
   private volatile boolean stopped;
@@ -59,6 +60,10 @@ public final class ClientState {
 
   public ConflictCounts conflicts() {
     return conflicts;
+  }
+
+  WriteLines writeLines() {
+    return writeLines;
   }
 
   /** Sends a write that has no conditions, perhaps in a bundle. */

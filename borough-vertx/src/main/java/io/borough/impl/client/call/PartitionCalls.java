@@ -8,6 +8,7 @@ import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Environment;
@@ -329,11 +330,61 @@ public final class PartitionCalls {
 
   /** Sends one atomic write with further mutations, which may be null, behind the command's own. */
   public Future<Long> write(Command command, EncodedMutations further) {
-    TableWalks step = Contexts.localOfType(Vertx.currentContext(), TableWalks.class);
-    if (step != null && !step.clearsCall()) {
-      return failed(ErrorCode.UNSUPPORTED.failure("the rehearsal of a migration changes no partition"));
+    if (isRehearsed()) {
+      return rehearsalFailure();
     }
-    byte[] bytes = (fence == null ? command : command.withTerm(fence.term())).toBytes(further);
+    byte[] bytes = encoded(command, further);
+    return node.writeLines().has(name) ? inLine(false, timed -> timed.sendPaced(command, bytes))
+        : sendPaced(command, bytes);
+  }
+
+  /** The reads and writes of {@link #writeInSteps}, which share one deadline. */
+  public final class Steps {
+    private Steps() {}
+
+    public Future<List<Entry>> read(List<Buffer> keys) {
+      return timeoutMs() <= 0 ? outOfTime() : getEntries(keys);
+    }
+
+    public Future<Long> write(Command command) {
+      return timeoutMs() <= 0 ? outOfTime() : sendPaced(command, encoded(command, null));
+    }
+  }
+
+  /** Makes one write that may take several attempts. The caller's later writes to the partition wait for its end. */
+  public Future<Long> writeInSteps(Function<Steps, Future<Long>> attempts) {
+    return isRehearsed() ? rehearsalFailure() : inLine(true, timed -> attempts.apply(timed.new Steps()));
+  }
+
+  private Future<Long> inLine(boolean holds, Function<PartitionCalls, Future<Long>> write) {
+    PartitionCalls timed = until(deadlineAfter(timeoutMs()));
+    try {
+      return node.writeLines().join(CallerContext.of(vertx()), name, holds,
+          () -> timed.timeoutMs() <= 0 ? outOfTime() : write.apply(timed));
+    } catch (BoroughException e) { // not started, or stopped
+      return failed(e);
+    }
+  }
+
+  private <T> Future<T> outOfTime() {
+    return failed(ErrorCode.UNAVAILABLE.failure("other writes of JSON keys to partition " + name + " have left a write"
+        + " no time, and it has written nothing: keep fewer writes in flight, or use putAll"));
+  }
+
+  private static boolean isRehearsed() {
+    TableWalks step = Contexts.localOfType(Vertx.currentContext(), TableWalks.class);
+    return step != null && !step.clearsCall();
+  }
+
+  private Future<Long> rehearsalFailure() {
+    return failed(ErrorCode.UNSUPPORTED.failure("the rehearsal of a migration changes no partition"));
+  }
+
+  private byte[] encoded(Command command, EncodedMutations further) {
+    return (fence == null ? command : command.withTerm(fence.term())).toBytes(further);
+  }
+
+  private Future<Long> sendPaced(Command command, byte[] bytes) {
     if (pace == null) {
       return send(command, bytes);
     }

@@ -16,6 +16,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.feed.FeedStream;
+import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.encoding.JsonDepth;
 import io.borough.impl.encoding.KeyPlaces;
 import io.borough.impl.encoding.StateCodecs;
@@ -83,7 +84,12 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
   public Future<List<V>> getMany(List<K> asked) {
     return guard(() -> {
       List<List<Buffer>> places = asked.stream().map(this::toRead).toList();
-      return partition.getMany(places.stream().flatMap(List::stream).toList()).map(found -> {
+      List<Buffer> all = places.stream().flatMap(List::stream).toList();
+      if (all.size() > places.size() && (SizeLimits.ofReadKeys(all.size()) != null
+          || calls.limits().ofBatch(all.stream().mapToLong(key -> key.length() + Integer.BYTES).sum()) != null)) {
+        throw PlacedWrites.tooManyPlaces(places.size(), all.size(), "more than a read may have, by number or by bytes");
+      }
+      return partition.getMany(all).map(found -> {
         List<V> decoded = new ArrayList<>(places.size());
         int at = 0;
         for (List<Buffer> each : places) {
@@ -196,7 +202,7 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
   }
 
   private PlacedWrites writes() {
-    return new PlacedWrites(partition, calls);
+    return new PlacedWrites(calls);
   }
 
   private TypedEntry<K, V> entry(Entry entry) {
