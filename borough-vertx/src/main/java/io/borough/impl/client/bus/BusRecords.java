@@ -1,5 +1,6 @@
 package io.borough.impl.client.bus;
 
+import io.borough.impl.codec.fields.JsonReading;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.encoding.WrittenRecord;
@@ -13,6 +14,7 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.shareddata.ClusterSerializable;
 import java.io.Serializable;
+import java.lang.reflect.Type;
 import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -153,12 +155,17 @@ final class BusRecords implements MessageCodec<Object, Object> {
   private Object read(WrittenRecord written) {
     Class<?> type = sentBeside(written.className());
     try {
-      return type == null ? written.json().tree() : BusValues.read(written.json(), type);
+      return type == null ? written.json().tree() : fromJson(written.json(), type);
     } catch (IllegalArgumentException e) {
       String problem = "a message cannot be read as the record " + written.className() + ": " + e.getMessage();
       LOG.warn(problem);
       return new ReplyException(ReplyFailure.ERROR, problem);
     }
+  }
+
+  /** Reads JSON whose writer may have another class of the same name. */
+  static Object fromJson(Object json, Class<?> type) {
+    return JsonValues.fromBody(json, new Type[] {type}, JsonReading.SENT_UNSEEN, null)[0];
   }
 
   /** Returns the record of a name if this bus has sent one from the same jar or directory; otherwise null. */

@@ -4,7 +4,6 @@ import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.codec.Elements;
-import io.borough.impl.codec.fields.JsonReading;
 import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
@@ -18,7 +17,6 @@ import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -87,15 +85,10 @@ final class BusValues {
     if (!isJson) {
       return type != null ? body : BodyCodec.encode(body).bytes();
     } else if (type != null) {
-      return read(body, type);
+      return BusRecords.fromJson(body, type);
     }
     Object value = result != null && reply.body() instanceof JsonArray one ? one.getValue(0) : reply.body();
     return isStandard(value) || BusTypes.SCALARS.containsKey(value.getClass()) ? value : value.toString();
-  }
-
-  /** Reads JSON whose writer may have another class of the same name. */
-  static Object read(Object json, Class<?> type) {
-    return JsonValues.fromBody(json, new Type[] {type}, JsonReading.SENT_UNSEEN, null)[0];
   }
 
   private static boolean isObject(Object json) {
