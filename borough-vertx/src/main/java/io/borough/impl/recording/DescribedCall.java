@@ -9,6 +9,8 @@ import io.borough.StartedTask;
 import io.borough.TaskResult;
 import io.borough.Turn;
 import io.borough.codec.Codec;
+import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.LinkedCollections;
 import io.borough.impl.codec.LostFields;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
@@ -326,6 +328,21 @@ public final class DescribedCall<R> {
   /** See {@link TypedTasks#isBeyondRelease14}. */
   public static boolean isBeyondRelease14(Turn turn) {
     return tasksOf(turn).isBeyondRelease14();
+  }
+
+  /** Returns a value as {@link #normalizedArguments} does, but with the names of its variants. */
+  public static Buffer normalizedValue(Object value) {
+    return JsonValues.toNormalized(new Object[] {value}, List.of(Object.class));
+  }
+
+  /** Makes an encoding with the bytes of release 14. */
+  public static <T> T writtenAsRelease14(Supplier<T> encoding) {
+    return JsonMappers.asRelease14(encoding);
+  }
+
+  /** Runs code that reads sets in the order of their hashes, as release 14 does. */
+  public static <T> T readAsRelease14(Supplier<T> reading) {
+    return LinkedCollections.hashedDuring(reading);
   }
 
   private static TypedTasks tasksOf(Turn turn) {

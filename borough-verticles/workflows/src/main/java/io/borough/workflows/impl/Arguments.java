@@ -1,7 +1,6 @@
 package io.borough.workflows.impl;
 
 import io.borough.impl.recording.DescribedCall;
-import io.borough.impl.recording.RunValues;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +90,7 @@ public record Arguments(String partition, Buffer json, String digest, Source sou
 
   /** Returns a digest that ignores the order of maps and sets, and that has the names of sealed types' variants. */
   public static <T> String digestOfValue(T value) {
-    return digestOf(RunValues.normalized(value).toString());
+    return digestOf(DescribedCall.normalizedValue(value).toString());
   }
 
   /** Returns whether a stored {@link #digestOfValue digest} is that of a value, also of release 14 or Java 17. */

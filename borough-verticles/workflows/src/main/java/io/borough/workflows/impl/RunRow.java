@@ -1,6 +1,6 @@
 package io.borough.workflows.impl;
 
-import io.borough.impl.recording.RunValues;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.WorkflowFailure;
 import io.borough.workflows.WorkflowState;
 import io.vertx.core.buffer.Buffer;
@@ -75,7 +75,7 @@ public final class RunRow {
 
   /** Runs code that reads the run's values, whose sets must have the same order in each replay. */
   public <T> T reading(Supplier<T> code) {
-    return keepsOrder ? code.get() : RunValues.readAsRelease14(code);
+    return keepsOrder ? code.get() : DescribedCall.readAsRelease14(code);
   }
 
   /** Returns an id that a restored cluster repeats. Its first digits are new, since applications may shorten it. */

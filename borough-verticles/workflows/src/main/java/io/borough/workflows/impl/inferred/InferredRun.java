@@ -1,7 +1,7 @@
 package io.borough.workflows.impl.inferred;
 
 import io.borough.codec.Codec;
-import io.borough.impl.recording.RunValues;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.impl.Inbox;
 import io.borough.workflows.impl.ReplayedRun;
 import io.borough.workflows.impl.RunRow;
@@ -27,7 +27,7 @@ public final class InferredRun {
       boolean matchesByPosition) {
     InputOrder orderOfInput() {
       I value = input.get();
-      return new InputOrder(RunValues.writtenAsRelease14(() -> inputCodec.encode(value)), input);
+      return new InputOrder(DescribedCall.writtenAsRelease14(() -> inputCodec.encode(value)), input);
     }
   }
 
