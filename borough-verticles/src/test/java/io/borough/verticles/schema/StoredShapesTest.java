@@ -35,6 +35,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +85,38 @@ class StoredShapesTest {
     assertThat(passes(new More(5, "a"), new Price(5))).contains("note is gone");
     assertThat(passes(new More(5, "a"), new Replaced(5, null))).doesNotContain("note");
     assertThat(refused(new Price(5), new Required(5, null))).contains("required");
+  }
+
+  static final class Basket {
+    private final List<String> skus = new ArrayList<>();
+
+    public List<String> getSkus() {
+      return skus;
+    }
+  }
+
+  /** Release 14 has the shapes of the twins, whose components are all that its mapper reads. */
+  @Test
+  void gettersLeaveTheSchemaOfRelease14AsItIs() {
+    record Order(String name, Set<Long> lines) {
+      public String getName() {
+        return "Dr. " + name;
+      }
+
+      public List<String> getSkus() {
+        return List.of();
+      }
+    }
+
+    record Plain(String name, Set<Long> lines) {}
+
+    record Twin(String name, Set<Long> lines, List<String> skus) {}
+
+    record Skus(List<String> skus) {}
+
+    assertThat(Declaring.valueOf(Order.class)).isEqualTo(Declaring.valueOf(Twin.class));
+    assertThat(Declaring.valueOf(Basket.class)).isEqualTo(Declaring.valueOf(Skus.class));
+    assertThat(verdicts(Plain.class, Order.class, 0)).as("a new getter stores nothing").isEmpty();
   }
 
   enum Lenient { @JsonEnumDefaultValue HELD, PAID }

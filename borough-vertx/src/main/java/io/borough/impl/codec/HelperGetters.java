@@ -29,9 +29,12 @@ import java.util.stream.StreamSupport;
 final class HelperGetters extends SimpleModule {
   private static final long serialVersionUID = 1L;
 
-  HelperGetters() {
+  /** Without refilling, a mapper has the properties of release 14, and is only good for inspecting them. */
+  HelperGetters(boolean refills) {
     super(HelperGetters.class.getName());
-    setDeserializerModifier(new Refilling());
+    if (refills) {
+      setDeserializerModifier(new Refilling());
+    }
   }
 
   @Override

@@ -77,8 +77,17 @@ public final class JsonMappers {
     return derive(DatabindCodec.mapper());
   }
 
+  /** Returns a mapper for inspection in which a record's getter of a collection is a field, as stored schemas say. */
+  public static ObjectMapper forSchemas() {
+    return derive(DatabindCodec.mapper(), false);
+  }
+
   /** Returns a new mapper. Unlike a copy, it shares its source's mix-ins and subtypes, also later ones. */
   public static ObjectMapper derive(ObjectMapper given) {
+    return derive(given, true);
+  }
+
+  private static ObjectMapper derive(ObjectMapper given, boolean refills) {
     ObjectMapper source = ExportedForms.removeFrom(given);
     ObjectMapper mapper = new ObjectMapper(JsonLimits.withRoomForReplies(source.getFactory().copy()),
         ((DefaultSerializerProvider) source.getSerializerProvider()).copy(),
@@ -101,6 +110,6 @@ public final class JsonMappers {
       mapper.setSerializerFactory(mapper.getSerializerFactory().withSerializerModifier(new OrderedMaps()));
     }
     return mapper.registerModule(module).registerModule(new OptionalTypes(application))
-        .registerModule(new HelperGetters());
+        .registerModule(new HelperGetters(refills));
   }
 }

@@ -129,7 +129,7 @@ public final class ActorSchemas {
     if (type == Void.class || type == JsonObject.class || type == JsonArray.class) {
       return new Simple(((Class<?>) type).getSimpleName());
     } else if (json == null) {
-      json = new JsonShapes(types);
+      json = JsonShapes.remembered(types);
     }
     return json.of(type, place);
   }

@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.impl.SetterlessProperty;
 import com.fasterxml.jackson.databind.deser.std.ContainerDeserializerBase;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.deser.std.StdDelegatingDeserializer;
@@ -84,11 +85,10 @@ final class JsonShapes {
       OptionalLong.class, new Simple("Long"),
       OptionalDouble.class, new Simple("Double"));
 
-  private final ObjectMapper mapper = JsonMappers.forInspection();
-  private final DeserializationConfig config = mapper.getDeserializationConfig();
-  private final AnnotationIntrospector annotations = config.getAnnotationIntrospector();
-  private final DeserializationContext reading =
-      ((DefaultDeserializationContext) mapper.getDeserializationContext()).createDummyInstance(config);
+  private final ObjectMapper mapper;
+  private final DeserializationConfig config;
+  private final AnnotationIntrospector annotations;
+  private final DeserializationContext reading;
   private final Map<Usage, Ref> known = new HashMap<>();
   private final Map<String, Source> sources = new HashMap<>();
   private final Map<String, Shape> types;
@@ -112,7 +112,20 @@ final class JsonShapes {
 
   /** Creates a walk that adds what its references stand for to a map. */
   JsonShapes(Map<String, Shape> types) {
+    this(types, JsonMappers.forInspection());
+  }
+
+  private JsonShapes(Map<String, Shape> types, ObjectMapper mapper) {
     this.types = types;
+    this.mapper = mapper;
+    this.config = mapper.getDeserializationConfig();
+    this.annotations = config.getAnnotationIntrospector();
+    this.reading = ((DefaultDeserializationContext) mapper.getDeserializationContext()).createDummyInstance(config);
+  }
+
+  /** Creates a walk for a schema that is remembered, which unchanged code must have in every release. */
+  static JsonShapes remembered(Map<String, Shape> types) {
+    return new JsonShapes(types, JsonMappers.forSchemas());
   }
 
   /** Returns the shape of a type, and names the types that are new after a place. */
@@ -344,6 +357,9 @@ final class JsonShapes {
       String name = names.transform(each.getName());
       into.fields().put(name, visit(each.getType(), each.getValueDeserializer(), each, place + "." + name));
       source.parts().put(name, each);
+      if (each instanceof SetterlessProperty && bean.getValueType().isRecordType()) {
+        into.computed().add(name);
+      }
       each.findAliases(config).forEach(alias -> into.aliases().put(alias.getSimpleName(), name));
       if (each instanceof CreatorProperty
           && (each.isRequired() || config.isEnabled(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES))) {

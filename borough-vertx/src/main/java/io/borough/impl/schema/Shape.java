@@ -41,12 +41,13 @@ public sealed interface Shape {
    * @param ignored the names that {@code @JsonIgnoreProperties} lists
    * @param demanded the fields without which a request is refused. Only running code knows them: they are not stored or
    *     compared
+   * @param computed the fields that a record's getters write, and that are never read; likewise
    */
   record Fields(Map<String, Shape> fields, Map<String, String> aliases, Set<String> required,
-      Set<String> ignored, Set<String> demanded) implements Shape {
+      Set<String> ignored, Set<String> demanded, Set<String> computed) implements Shape {
     /** Creates the shape of a class whose code is not at hand, or has not been asked yet. */
     public Fields(Map<String, Shape> fields, Map<String, String> aliases, Set<String> required, Set<String> ignored) {
-      this(fields, aliases, required, ignored, new TreeSet<>());
+      this(fields, aliases, required, ignored, new TreeSet<>(), new TreeSet<>());
     }
 
     @Override

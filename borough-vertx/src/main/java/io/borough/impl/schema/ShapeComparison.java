@@ -226,6 +226,7 @@ public final class ShapeComparison {
 
   private void compareFields(Fields was, Fields now, String path) {
     Set<String> added = new TreeSet<>(now.fields().keySet());
+    added.removeAll(now.computed());
     was.fields().keySet().stream().map(name -> readerOf(now, name)).filter(Objects::nonNull).forEach(added::remove);
     was.fields().forEach((name, shape) -> {
       String reader = readerOf(now, name);
