@@ -495,6 +495,21 @@ class WorkflowsTest {
   }
 
   @Test
+  void aSettlementThatLacksARequiredFieldIsRefused() {
+    account.hold("charge").fail("the line is dead");
+    start(SMALL);
+    awaitRun(BLOCKED, "pay");
+
+    settle("pay", Settlement.succeeded(Map.of("card", name))).await();
+    assertThat(eventually(() -> checkout.status().await().refusedSettlement(), cause -> cause != null).message())
+        .contains("the required field cents");
+
+    checkout.cancel().await();
+    settle("pay", Settlement.succeeded(new Receipt(name, SMALL))).await();
+    awaitRun(CANCELLED);
+  }
+
+  @Test
   void aTaskOfUnknownEffectWaitsForItsSettlement() {
     account.hold("charge").fail("the line is dead");
     start(SMALL);

@@ -12,6 +12,7 @@ import io.borough.codec.Codec;
 import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.codec.LinkedCollections;
 import io.borough.impl.codec.LostFields;
+import io.borough.impl.codec.fields.JsonReading;
 import io.borough.impl.encoding.JsonText;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.service.ActorCalls;
@@ -414,13 +415,22 @@ public final class DescribedCall<R> {
    * @return a new object, or null
    * @throws IllegalArgumentException when the method's result type cannot hold the value
    */
-  @SuppressWarnings("unchecked") // the function has returned the method's own future or result
   public R readResult(Buffer json) {
+    return readResult(json, JsonReading.SENT);
+  }
+
+  /** Throws unless a result that an operator gives is readable, and as complete as a request must be. */
+  public void requireComplete(Buffer json) {
+    readResult(json, JsonReading.REQUEST);
+  }
+
+  @SuppressWarnings("unchecked") // the function has returned the method's own future or result
+  private R readResult(Buffer json, JsonReading reading) {
     if (recorded.ignoresResult()) {
       return (R) recorded.returned(); // equals the value of its own that the function has returned
     }
     JsonText text = JsonText.of(json);
-    Object value = JsonValues.fromValue(text.size() == 0 && text.tree() == null ? null : text, result);
+    Object value = JsonValues.fromValue(text.size() == 0 && text.tree() == null ? null : text, result, reading);
     return (R) (value == null && recorded.takesNullAsFalse() ? Boolean.FALSE : value);
   }
 }

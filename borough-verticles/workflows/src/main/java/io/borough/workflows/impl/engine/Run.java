@@ -522,7 +522,7 @@ public final class Run<I, R> implements ReplayedRun {
       throw SettledOutcome.invalid("the result cannot be checked, because the method does not reach " + step);
     }
     try {
-      call.readResult(result);
+      call.requireComplete(result);
     } catch (RuntimeException e) { // whatever Jackson or a constructor throws
       throw SettledOutcome.invalid(step + " cannot have this result: " + e.getMessage());
     }
