@@ -4,6 +4,7 @@ import io.borough.Internal;
 import io.borough.Shared;
 import io.vertx.core.Future;
 import io.vertx.core.streams.ReadStream;
+import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public interface Workflow<I, R extends @Nullable Object> {
    * @return completes when the run is stored, and not when it ends. Refusals: 409 {@code OTHER_INPUT}, 400 {@code
    *     NO_INPUT} and 413 {@code INPUT_TOO_LARGE}
    */
+  @NullUnmarked // so that null reaches the method, which has a refusal of its own for it
   Future<@Nullable Void> start(I input);
 
   /**
