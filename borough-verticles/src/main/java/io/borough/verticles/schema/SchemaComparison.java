@@ -193,7 +193,7 @@ public final class SchemaComparison {
         judged.removed().add(at + "." + each.lostField());
       }
       switch (each.effect()) {
-        case UNKNOWN -> add(Kind.WARNING, null, at, each.problem(), each.remedy());
+        case UNKNOWN, NARROWED -> add(Kind.WARNING, null, at, each.problem(), each.remedy()); // see Hazards
         case EXTENDED, LOSSY, REDUCED -> {
           if (now.version() == was.version()) { // otherwise older code never reads what the newer one writes
             addForOlderCode(at, each);

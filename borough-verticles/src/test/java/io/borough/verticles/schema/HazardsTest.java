@@ -16,6 +16,7 @@ import io.borough.impl.schema.Shape;
 import io.borough.impl.service.ActorCalls;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,25 @@ class HazardsTest {
 
     assertThat(harming(Holder.VALUE, "{'city':'a','stops':[{}],'counts':{'7':1}}", Old.class, New.class))
         .containsExactly(Evidence.SCHEMAS, Evidence.SCHEMAS);
+  }
+
+  @Test
+  void aNarrowerTypeHarmsTheValuesThatItCannotHold() {
+    record Profile(String name) {}
+
+    @JsonIgnoreProperties("points")
+    record Confirmed(String name) {}
+
+    record Boxed(List<Long> all, Long cents) {}
+
+    record Primitive(List<Long> all, long cents) {}
+
+    String points = "{'name':'a','points':70}";
+    assertThat(harming(Holder.VALUE, points, JsonObject.class, Profile.class)).containsExactly(Evidence.SCHEMAS);
+    assertThat(harming(Holder.VALUE, points, JsonObject.class, Confirmed.class)).isEmpty();
+    assertThat(harming(Holder.VALUE, "{'name':'a','points':null}", JsonObject.class, Profile.class)).isEmpty();
+    assertThat(harming(Holder.VALUE, "{'cents':null}", Boxed.class, Primitive.class)).containsExactly(Evidence.SCHEMAS);
+    assertThat(harming(Holder.VALUE, "{'all':[null],'cents':5,'computed':1}", Boxed.class, Primitive.class)).isEmpty();
   }
 
   enum State { HELD, PAID }

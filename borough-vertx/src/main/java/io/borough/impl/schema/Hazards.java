@@ -107,11 +107,23 @@ public final class Hazards {
       }
     }
     addMerges(Holder.VALUE, key, place, change, value -> value, codec);
+    if (change.read().isStructured()) {
+      findings(change, Effect.NARROWED).forEach(each -> add(Holder.VALUE, key, Evidence.SCHEMAS, place + each.path(),
+          each.problem(), each.remedy() + OR_MIGRATE, value -> isNarrowed(value, change, codec)));
+    }
     if (change.written().isStructured()) {
       FieldChanges.retypedKeys(change.accepted(), change.read()).forEach(each -> add(Holder.VALUE, key,
           Evidence.SCHEMAS, place + each.text() + "[key]", "the type has changed, so a stored key may not equal the"
               + " key that the code looks up", "Keep the type" + OR_MIGRATE, each::isSetIn));
     }
+  }
+
+  /** A class may keep a name that its shape does not show, such as that of its subtype. */
+  private static boolean isNarrowed(Buffer value, Change change, Codec<?> codec) {
+    Buffer rewritten = codec == null ? Buffer.buffer() : OldForms.rewritten(codec, value.copy());
+    return rewritten == null || CallFit.refuses(change.read(), value)
+        || new StoredJson(change.read().schema(), change.read().shape(), value).undeclaredBy(change.written()).stream()
+            .anyMatch(name -> StoredJson.valuesOf(rewritten, name) < StoredJson.valuesOf(value, name));
   }
 
   private void compareKey(String key, String place, Change change, Codec<?> codec) {

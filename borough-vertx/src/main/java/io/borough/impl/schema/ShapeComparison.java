@@ -39,6 +39,8 @@ public final class ShapeComparison {
     REDUCED,
     /** A field is gone, and its class says so. */
     CONFIRMED,
+    /** The new type cannot hold all that old data may have, and loses the rest without a failure. */
+    NARROWED,
     /** The effect depends on the data, or on the application's code. */
     UNKNOWN
   }
@@ -113,8 +115,11 @@ public final class ShapeComparison {
       }
       return;
     }
-    if (was.equals(Shape.CUSTOM) || now.equals(Shape.CUSTOM) || takesAsItIs(was, now)) {
+    if (was.equals(Shape.CUSTOM) || now.equals(Shape.CUSTOM)) {
       add(Effect.UNKNOWN, path, change(was, now) + ", which cannot be checked", "Test that old data is still read");
+    } else if (takesAsItIs(was, now)) {
+      add(Effect.NARROWED, path, change(was, now) + ", which may not hold all that is stored",
+          "Keep the type, declare each stored field, or confirm its removal by @JsonIgnoreProperties");
     } else if (was instanceof Fields before && now instanceof Fields after) {
       compareFields(before, after, path);
     } else if (was instanceof Constants before && now instanceof Constants after) {
@@ -144,7 +149,7 @@ public final class ShapeComparison {
       }
     } else if (was instanceof Simple before && now instanceof Simple after && widens(before, after)) {
       if (!ordered && PRIMITIVES.containsKey(before.name()) && PRIMITIVES.containsValue(after.name())) {
-        add(Effect.UNKNOWN, path, change(was, now) + ", which has no null", "Keep the type if a value may be null");
+        add(Effect.NARROWED, path, change(was, now) + ", which has no null", "Keep the type if a value may be null");
       } else if (!ordered && losesPartOf(before.name(), after.name())) {
         addLossy(path, change(was, now) + ", and older code rounds such a value, or reads null as 0");
       }

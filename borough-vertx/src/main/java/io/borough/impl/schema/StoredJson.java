@@ -18,10 +18,13 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -38,9 +41,13 @@ final class StoredJson {
   private final JsonNode json;
 
   StoredJson(ActorSchema reader, Shape shape, Buffer bytes) {
+    this(reader, shape, parse(bytes));
+  }
+
+  private StoredJson(ActorSchema reader, Shape shape, JsonNode json) {
     this.schema = reader;
     this.shape = shape;
-    this.json = parse(bytes);
+    this.json = json;
   }
 
   /** Bytes that are no JSON lose nothing: their reader fails. */
@@ -135,6 +142,25 @@ final class StoredJson {
       }
     });
     return !found.isEmpty();
+  }
+
+  /** Returns the names that the reader neither knows nor ignores, in objects for which their writer had no class. */
+  Set<String> undeclaredBy(Form writer) {
+    Set<ObjectNode> declared = Collections.newSetFromMap(new IdentityHashMap<>());
+    new StoredJson(writer.schema(), writer.shape(), json).visit(writer.shape(), json, json, (written, object) -> {
+      if (written instanceof Fields) {
+        declared.add(object);
+      }
+    });
+    Set<String> names = new TreeSet<>();
+    visit(shape, json, json, (read, object) -> {
+      if (read instanceof Fields fields && !declared.contains(object)) {
+        object.properties().stream().map(Map.Entry::getKey)
+            .filter(name -> ShapeComparison.readerOf(fields, name) == null && !fields.ignored().contains(name))
+            .forEach(names::add);
+      }
+    });
+    return names;
   }
 
   /** Returns the JSON without a lost value, or with that value in the place of its heirs. */
