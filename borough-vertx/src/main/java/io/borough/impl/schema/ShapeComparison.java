@@ -33,7 +33,7 @@ public final class ShapeComparison {
     EXTENDED,
     /** Old data is read, and older code reads new data without a failure, but loses a part of it. */
     LOSSY,
-    /** Stored calls are read, and the requests of older callers are refused. Only for arguments. */
+    /** Stored calls are read, and requests between older and newer code are refused. Only for arguments. */
     REQUIRED,
     /** Old data is read, and older code misses a part of new data. */
     REDUCED,
@@ -255,6 +255,10 @@ public final class ShapeComparison {
         findings.add(new Finding(effect, path, name, Set.of(), false,
             "the field " + name + " is gone, so older code reads it as null or 0",
             "Confirm that by " + annotation("JsonIgnoreProperties", name) + " on the class"));
+        if (requested && shape instanceof Simple simple && isPrimitive(simple.name())) {
+          add(Effect.REQUIRED, path, "the primitive field " + name + " is gone, so older nodes refuse the requests"
+              + " of this code", "Box it in one rolling deployment, and remove it in the next");
+        }
       } else {
         findings.add(new Finding(Effect.RENAMED, path, name, added, false, "the field " + name + " is gone, and the"
             + " new " + String.join(" and ", added) + " would be read as null or 0",

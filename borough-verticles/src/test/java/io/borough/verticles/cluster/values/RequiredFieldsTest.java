@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -312,6 +313,26 @@ public class RequiredFieldsTest {
     ActorSchema schema = ActorSchemas.of(new Required(), new DeploymentOptions());
     assertThat(SchemaJson.write(schema).encode()).as("the form of release 14").doesNotContain("required");
     assertThat(SchemaJson.readActor(SchemaJson.write(schema))).isEqualTo(schema);
+  }
+
+  @JsonIgnoreProperties("hours")
+  record Narrower(long megabytes) {}
+
+  interface TakesNarrower extends Takes<Narrower> {}
+
+  @Test
+  void aPrimitiveFieldOfAnArgumentIsBoxedBeforeItIsRemoved() {
+    class Required extends Taker<Wider> implements TakesWider {}
+
+    class Omittable extends Taker<Boxed> implements TakesBoxed {}
+
+    class Removed extends Taker<Narrower> implements TakesNarrower {}
+
+    assertThat(unsafe(new Required(), new Removed())).singleElement().asString().contains("hours", "Box it in one");
+    assertThat(unsafe(new Required(), new Omittable())).isEmpty();
+    assertThat(SchemaComparison.ofActor("meter", List.of(ActorSchemas.of(new Required(), new DeploymentOptions()),
+        ActorSchemas.of(new Omittable(), new DeploymentOptions())),
+        ActorSchemas.of(new Removed(), new DeploymentOptions()))).isEmpty();
   }
 
   private static List<Difference> unsafe(ServiceActor before, ServiceActor now) {
