@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 /** Decides which harm a new schema would do to the state and the calls of earlier ones. Pure. */
 public final class SchemaComparison {
   private static final String OR_MIGRATE = ". Or raise ActorOptions.setVersion and override migrateState";
+  private static final String OR_ADD_METHOD = ". Or add a method of another name for the new form";
   private static final String OR_DRAIN = " until \"borough pending\" counts nothing for it";
 
   private final String pattern; // null when the methods are tasks
@@ -206,12 +207,14 @@ public final class SchemaComparison {
   }
 
   private void addForOlderCode(String at, Finding change) {
-    String raise = "Deploy the actors with ActorOptions.setVersion(" + (now.version() + 1L) + "), so that older code"
+    String raise = "the actors with ActorOptions.setVersion(" + (now.version() + 1L) + "), so that older code"
         + " leaves their partitions alone";
     if (change.effect() == Effect.EXTENDED) {
       add(Kind.WARNING, null, at, change.problem(), change.remedy() + ". Or raise ActorOptions.setVersion");
+    } else if (change.effect() == Effect.REDUCED) {
+      add(Kind.NEEDS_VERSION, null, at, change.problem(), change.remedy() + ". Or deploy " + raise);
     } else {
-      add(Kind.NEEDS_VERSION, null, at, change.problem(), raise);
+      add(Kind.NEEDS_VERSION, null, at, change.problem(), "Deploy " + raise);
     }
   }
 
@@ -247,7 +250,9 @@ public final class SchemaComparison {
   }
 
   private void compareSent(String name, int overload, String place, Shape written, Shape read, Kind unreadable) {
-    boolean requested = pattern != null && unreadable != Kind.WARNING; // an argument of a method, and not of a task
+    boolean requested = pattern != null && unreadable != Kind.WARNING // an argument of a method, and not of a task
+        && !now.methods().get(name).stream().allMatch(Signature::internal);
+    boolean startsRun = name.equals("start") && now.methods().containsKey("stepEnded"); // a workflow has no other
     for (Finding each : findings(place + "/" + overload, requested
         ? ShapeComparison.ofArgument(was, written, now, read) : ShapeComparison.of(was, written, now, read))) {
       Kind kind = switch (each.effect()) {
@@ -260,7 +265,7 @@ public final class SchemaComparison {
       boolean isNew = each.effect() == Effect.EXTENDED || each.effect() == Effect.LOSSY;
       if (!isNew || unreadable != Kind.WARNING) { // an older caller needs no new field
         add(kind, name, place + (each.path().isEmpty() ? "" : ", at " + each.path()), each.problem(),
-            each.remedy() + (kind == Kind.WARNING ? "" : ". Or add a method of another name for the new form"));
+            each.remedy() + (kind == Kind.WARNING || startsRun ? "" : OR_ADD_METHOD));
       }
     }
   }

@@ -127,6 +127,16 @@ class SchemaComparisonTest {
         .stream().map(Difference::kind);
   }
 
+  @Test
+  void theStartOfAWorkflowIsNotToldToTakeAnotherName() {
+    List<ActorSchema> both = Stream.of("long", "boolean").map(input -> new ActorSchema(0, false, Map.of(), Map.of(),
+        Map.of("start", List.of(new Signature(List.of(new Shape.Simple(input)), Shape.VOID)),
+            "stepEnded", List.of(new Signature(List.of(), Shape.VOID))), Map.of())).toList();
+
+    assertThat(SchemaComparison.ofActor("p", both.subList(0, 1), both.get(1))).extracting(Difference::remedy)
+        .containsExactly("Keep the type");
+  }
+
   private static ActorSchema at(int version, boolean migrates, ActorSchema schema) {
     return new ActorSchema(version, migrates, schema.values(), schema.tables(), schema.methods(), schema.types());
   }

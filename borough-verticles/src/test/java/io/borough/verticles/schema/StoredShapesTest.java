@@ -82,7 +82,7 @@ class StoredShapesTest {
     record Replaced(long cents, String tax) {}
 
     assertThat(passes(new Price(5), new More(5, null))).contains("older code drops the new field note");
-    assertThat(passes(new More(5, "a"), new Price(5))).contains("note is gone");
+    assertThat(passes(new More(5, "a"), new Price(5))).contains("note is gone", "@JsonIgnoreProperties(\"note\")");
     assertThat(passes(new More(5, "a"), new Replaced(5, null))).doesNotContain("note");
     assertThat(refused(new Price(5), new Required(5, null))).contains("required");
   }

@@ -20,8 +20,27 @@ public record ActorSchema(int version, boolean migrates, Map<String, Shape> valu
   /** What a declared timer has in place of a method's overloads. No class has the name of its result. */
   static final List<Signature> TIMER = List.of(new Signature(List.of(), new Shape.Simple("named timer")));
 
-  /** One overload of a method. */
-  public record Signature(List<Shape> arguments, Shape result) {}
+  /**
+   * One overload of a method.
+   *
+   * @param internal whether no request reaches it. Only running code knows that: it is not stored or compared
+   */
+  public record Signature(List<Shape> arguments, Shape result, boolean internal) {
+    /** Creates the signature of a method whose code is not at hand. */
+    public Signature(List<Shape> arguments, Shape result) {
+      this(arguments, result, false);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Signature that && arguments.equals(that.arguments) && result.equals(that.result);
+    }
+
+    @Override
+    public int hashCode() {
+      return arguments.hashCode();
+    }
+  }
 
   /** Returns whether a name among the methods is that of a declared timer. */
   public boolean isTimer(String name) {

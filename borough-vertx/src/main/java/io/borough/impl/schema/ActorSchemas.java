@@ -93,7 +93,7 @@ public final class ActorSchemas {
     for (Type argument : method.arguments()) {
       arguments.add(ofJson(argument, name + "(" + (arguments.size() + 1) + ")"));
     }
-    return new Signature(arguments, ofResult(method.result(), name + "()"));
+    return new Signature(arguments, ofResult(method.result(), name + "()"), method.internal());
   }
 
   private Shape ofResult(Type type, String place) {

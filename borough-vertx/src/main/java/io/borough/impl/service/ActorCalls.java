@@ -122,8 +122,9 @@ public final class ActorCalls {
    * @param arguments their types, without variables and wildcards
    * @param result the type without its future; {@code Void} for none
    * @param declaration the method of the interface
+   * @param internal whether only stored calls reach it
    */
-  public record ServedMethod(String name, List<Type> arguments, Type result, Method declaration) {}
+  public record ServedMethod(String name, List<Type> arguments, Type result, Method declaration, boolean internal) {}
 
   /**
    * Returns the methods of a service that requests may call: all but the {@link Internal} ones.

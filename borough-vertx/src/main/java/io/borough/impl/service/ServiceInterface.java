@@ -146,7 +146,7 @@ public final class ServiceInterface {
     return operations.entrySet().stream().flatMap(named -> named.getValue().entrySet().stream()
         .map(each -> new ActorCalls.ServedMethod(named.getKey(),
             List.of(each.getValue().arguments()).subList(0, each.getKey()), each.getValue().result(),
-            each.getValue().method()))).toList();
+            each.getValue().method(), each.getValue().stored().internal()))).toList();
   }
 
   /** Returns the methods that requests may call: all but the {@link Internal} ones. */

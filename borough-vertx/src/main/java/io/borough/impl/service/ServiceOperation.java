@@ -47,7 +47,7 @@ public record ServiceOperation(Method method, StoredMethod stored, boolean share
 
   /** Describes the method with all its arguments. */
   public ActorCalls.ServedMethod served() {
-    return new ActorCalls.ServedMethod(stored.name(), List.of(arguments), result, method);
+    return new ActorCalls.ServedMethod(stored.name(), List.of(arguments), result, method, stored.internal());
   }
 
   /** Returns the request of a call, without some first arguments. */

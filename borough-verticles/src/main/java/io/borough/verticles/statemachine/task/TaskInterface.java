@@ -77,7 +77,7 @@ public record TaskInterface(Class<?> type, String prefix, Map<String, List<Serve
   /** Boxes a primitive result, so that {@code long} and {@code Future<Long>} have one schema. */
   private static ServedMethod boxed(ServedMethod method) {
     return method.result() instanceof Class<?> plain ? new ServedMethod(method.name(), method.arguments(),
-        MethodType.methodType(plain).wrap().returnType(), method.declaration()) : method;
+        MethodType.methodType(plain).wrap().returnType(), method.declaration(), method.internal()) : method;
   }
 
   private static RuntimeException invalid(String text) {

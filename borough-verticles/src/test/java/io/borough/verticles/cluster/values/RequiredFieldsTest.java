@@ -11,6 +11,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.borough.Exchange;
 import io.borough.ExposedAddress;
+import io.borough.Internal;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
@@ -333,6 +334,24 @@ public class RequiredFieldsTest {
     assertThat(SchemaComparison.ofActor("meter", List.of(ActorSchemas.of(new Required(), new DeploymentOptions()),
         ActorSchemas.of(new Omittable(), new DeploymentOptions())),
         ActorSchemas.of(new Removed(), new DeploymentOptions()))).isEmpty();
+  }
+
+  interface Hidden<T> {
+    @Internal
+    void use(T value);
+  }
+
+  interface HidesStorage extends Hidden<Storage> {}
+
+  interface HidesWider extends Hidden<Wider> {}
+
+  @Test
+  void anInternalMethodGetsNoRequestsThatCouldLackAField() {
+    class First extends Taker<Storage> implements HidesStorage {}
+
+    class Second extends Taker<Wider> implements HidesWider {}
+
+    assertThat(unsafe(new First(), new Second())).isEmpty();
   }
 
   private static List<Difference> unsafe(ServiceActor before, ServiceActor now) {
