@@ -4,11 +4,14 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.borough.Exchange;
 import io.borough.ExposedAddress;
 import io.borough.Internal;
@@ -80,6 +83,39 @@ public class RequiredFieldsTest {
     public int retries = 3;
   }
 
+  static class Account {
+    public final String id;
+    public long cents;
+    public int retries = 3;
+
+    @JsonCreator
+    Account(@JsonProperty("id") String id) {
+      this.id = id;
+    }
+  }
+
+  @JsonDeserialize(builder = Quota.Builder.class)
+  record Quota(long bytes, int days) {
+    static class Builder {
+      private long bytes;
+      private int days = 30;
+
+      Builder withBytes(long given) {
+        bytes = given;
+        return this;
+      }
+
+      Builder withDays(int given) {
+        days = given;
+        return this;
+      }
+
+      Quota build() {
+        return new Quota(bytes, days);
+      }
+    }
+  }
+
   @JsonInclude(JsonInclude.Include.NON_DEFAULT)
   record Sparse(long count) {}
 
@@ -104,6 +140,10 @@ public class RequiredFieldsTest {
     void choose(Choice choice);
 
     void configure(Settings settings);
+
+    void open(Account account);
+
+    void grant(Quota quota);
 
     void count(Sparse sparse);
 
@@ -140,6 +180,12 @@ public class RequiredFieldsTest {
 
     @Override
     public void configure(Settings settings) {}
+
+    @Override
+    public void open(Account account) {}
+
+    @Override
+    public void grant(Quota quota) {}
 
     @Override
     public void count(Sparse sparse) {}
@@ -196,6 +242,8 @@ public class RequiredFieldsTest {
       choose    | {'names':{'1':'a'}}                              | names
       choose    | {'level':1}                                      | level
       configure | {'retries':1}                                    | limit
+      open      | {'id':'a'}                                       | cents
+      grant     | {}                                               | bytes
       flatten   | {'disk_size':1,'name':'a'}                       | disk_megabytes
       tag       | [null,[],null]                                   | value 1
       tag       | ['a',[null],null]                                | value 2
@@ -216,6 +264,8 @@ public class RequiredFieldsTest {
       loose     | {}
       choose    | {'plan':'PAID','names':{'FREE':null},'level':11,'indexed':1}
       configure | {'limit':1}
+      open      | {'id':'a','cents':1}
+      grant     | {'bytes':1}
       count     | {}
       flatten   | {'disk_megabytes':1}
       flatten   | {'name':'a'}

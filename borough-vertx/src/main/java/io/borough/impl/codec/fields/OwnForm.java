@@ -14,21 +14,25 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import io.vertx.core.json.jackson.DatabindCodec;
 import java.io.IOException;
 import java.lang.reflect.Array;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** What a class writes and sets by itself. Its own JSON is never refused, so this limits what it can require. */
 final class OwnForm {
@@ -37,7 +41,7 @@ final class OwnForm {
   private final BeanDescription written;
   private final Map<String, PropertyWriter> writers = new HashMap<>();
   private final boolean custom; // whether a serializer of the application decides on the fields
-  private final Object fresh; // an object on which no setter was called, or null
+  private final Object fresh; // an object or a builder on which no setter was called, or null
 
   OwnForm(ObjectMapper mapper, DeserializationContext context, BeanDeserializerBase bean, BeanDescription read) {
     this.writing = mapper.getSerializationConfig();
@@ -69,12 +73,24 @@ final class OwnForm {
   }
 
   private static Object freshOf(DeserializationContext context, BeanDeserializerBase bean) {
-    try {
-      return bean.getValueInstantiator().canCreateUsingDefault()
-          ? bean.getValueInstantiator().createUsingDefault(context) : null;
-    } catch (IOException e) { // the reader reports that
+    ValueInstantiator creators = bean.getValueInstantiator();
+    List<SettableBeanProperty> properties = new ArrayList<>();
+    bean.properties().forEachRemaining(properties::add);
+    if (bean.getValueType().isRecordType() || properties.stream().allMatch(CreatorProperty.class::isInstance)) {
       return null;
     }
+    try {
+      return creators.canCreateFromObjectWith()
+          ? creators.createFromObjectWith(context, Stream.of(creators.getFromObjectArguments(context.getConfig()))
+              .map(OwnForm::zeroOf).toArray())
+          : creators.canCreateUsingDefault() ? creators.createUsingDefault(context) : null;
+    } catch (IOException | RuntimeException e) { // a constructor may refuse null and 0
+      return null;
+    }
+  }
+
+  private static Object zeroOf(SettableBeanProperty field) {
+    return Array.get(Array.newInstance(field.getType().getRawClass(), 1), 0);
   }
 
   JavaType type() {
@@ -135,27 +151,31 @@ final class OwnForm {
     };
   }
 
-  /** An initializer such as {@code retries = 3} says what the absence of a field means. */
+  /**
+   * An initializer such as {@code retries = 3} says what the absence of a field means. A primitive field that shows no
+   * such value is taken to have none, because 0 would pass for a value that was sent.
+   */
   private boolean lacksInitialValue(SettableBeanProperty field) {
-    if (fresh == null) {
-      return false; // the setter stands beside a constructor, which takes what the class needs
-    }
-    Class<?> type = field.getType().getRawClass();
-    Object zero = Array.get(Array.newInstance(type, 1), 0);
     try {
-      AnnotatedMember holder = read.findProperties().stream().filter(each -> each.getName().equals(field.getName()))
-          .map(OwnForm::holderOf).filter(Objects::nonNull).findAny().orElse(null);
-      if (holder == null) {
-        return false;
+      AnnotatedMember holder = fresh == null ? null : holderOf(field);
+      if (holder != null) {
+        holder.fixAccess(true);
+        return Objects.equals(holder.getValue(fresh), zeroOf(field));
       }
-      holder.fixAccess(true);
-      return Objects.equals(holder.getValue(fresh), zero);
+      return field.getType().isPrimitive();
     } catch (RuntimeException e) { // a getter may refuse an object that is not filled yet
-      return false;
+      return field.getType().isPrimitive();
     }
   }
 
-  private static AnnotatedMember holderOf(BeanPropertyDefinition field) {
-    return field.hasField() ? field.getField() : field.getGetter();
+  /** Returns the getter or the field that shows a value, or null. The private field of a builder is no property. */
+  private AnnotatedMember holderOf(SettableBeanProperty field) {
+    String setter = field.getMember() == null ? "" : field.getMember().getName().replaceFirst("^(with|set)", "");
+    return Stream.<AnnotatedMember>concat(
+        read.findProperties().stream().filter(each -> each.getName().equals(field.getName()))
+            .map(each -> each.hasField() ? each.getField() : each.getGetter()).filter(Objects::nonNull),
+        StreamSupport.stream(read.getClassInfo().fields().spliterator(), false)
+            .filter(each -> each.getName().equals(field.getName()) || each.getName().equalsIgnoreCase(setter)))
+        .findFirst().orElse(null);
   }
 }
