@@ -10,16 +10,14 @@ import java.util.stream.Stream;
 
 /** Refuses a stored object that has an unknown field and lacks a declared one, which Java reads as null or 0. */
 final class RenamedFields {
-  private static final List<String> OWN_READERS = List.of("readObject", "readResolve");
-
   private RenamedFields() {}
 
   /** Compares a stored class with the one that reads it. One that reads its own form, or names the old field, knows. */
   static void check(ObjectStreamClass stored, Class<?> type) throws InvalidObjectException {
     ObjectStreamClass local = ObjectStreamClass.lookup(type);
     List<String> missing = local == null ? List.of() : namesOnlyIn(local, stored);
-    if (missing.isEmpty()
-        || Stream.of(type.getDeclaredMethods()).map(Method::getName).anyMatch(OWN_READERS::contains)) {
+    if (missing.isEmpty() || !type.isRecord() // Java calls no readObject of a record
+        && Stream.of(type.getDeclaredMethods()).map(Method::getName).anyMatch("readObject"::equals)) {
       return;
     }
     for (String lost : namesOnlyIn(stored, local)) {

@@ -349,6 +349,29 @@ class EntryFormatTest {
         .hasMessageContainingAll("cents", "priceCents");
   }
 
+  static final class Canon implements Serializable {
+    private static final long serialVersionUID = 1L;
+    long priceCents;
+
+    private Object readResolve() {
+      return this;
+    }
+  }
+
+  @SuppressWarnings("serial") // that Java never calls the method is the point
+  record Unread(long priceCents) implements Serializable {
+    void readObject() {}
+  }
+
+  @Test
+  void onlyAMethodThatSeesTheOldFieldExcusesARename() throws IOException {
+    AllowedClasses allowed = new AllowedClasses(Set.of(Canon.class, Unread.class), Set.of());
+    for (String stored : List.of(hex(ValueCodec.encode(new First())).replace(hex("First"), hex("Canon")),
+        hex(ValueCodec.encode(new Before(500))).replace(hex("Before"), hex("Unread")))) {
+      assertThatThrownBy(() -> ValueCodec.decode(bytes(stored), allowed)).hasMessageContainingAll("has no field cents");
+    }
+  }
+
   private static EntryFormat allowing(Class<?>... classes) {
     return new EntryFormat(new AllowedClasses(Set.of(classes), Set.of()));
   }
