@@ -43,7 +43,7 @@ final class PartitionSharedData implements BoroughSharedData {
     this.options = new SharedDataOptions(options);
     this.names = new PartitionNames(options.getNamespace());
     this.values = new SharedValues(vertx, borough, names,
-        new AllowedClasses(options.getAllowedClasses(), options.getAllowedPackages()),
+        new AllowedClasses(options.getAllowedClasses(), options.getAllowedPackages(), options.getRemovedFields()),
         given.ids());
     this.locks = new Locks(vertx, borough, names, options.getLease(), given);
     this.singletons = new Singletons(vertx, borough, locks, options.getStopTimeout());

@@ -32,6 +32,7 @@ public final class SharedDataOptions {
 
   private final Set<Class<?>> allowedClasses = new LinkedHashSet<>();
   private final Set<String> allowedPackages = new LinkedHashSet<>();
+  private final Set<String> removedFields = new LinkedHashSet<>();
   private String namespace = DEFAULT_NAMESPACE;
   private Duration lease = DEFAULT_LEASE;
   private Duration stopTimeout = MAX_STOP_TIMEOUT;
@@ -47,6 +48,7 @@ public final class SharedDataOptions {
   public SharedDataOptions(SharedDataOptions other) {
     allowedClasses.addAll(other.allowedClasses);
     allowedPackages.addAll(other.allowedPackages);
+    removedFields.addAll(other.removedFields);
     namespace = other.namespace;
     lease = other.lease;
     stopTimeout = other.stopTimeout;
@@ -140,6 +142,25 @@ public final class SharedDataOptions {
   public SharedDataOptions allowPackage(String name) {
     check(name != null && PACKAGE.matcher(name).matches(), "an allowed package has a name like com.shop.model", name);
     allowedPackages.add(name);
+    return this;
+  }
+
+  /** {@return a copy of the fields that {@link #confirmRemovedField} has added} */
+  public Set<String> getRemovedFields() {
+    return Set.copyOf(removedFields);
+  }
+
+  /**
+   * Says that a field of a {@code Serializable} class was removed, and not renamed. Maps otherwise refuse an entry that
+   * has this field and lacks a new one.
+   *
+   * @param name the class's binary name, a dot and the field, such as {@code com.shop.Cart$Line.note}
+   * @return this
+   */
+  public SharedDataOptions confirmRemovedField(String name) {
+    check(name != null && name.contains(".") && PACKAGE.matcher(name).matches(),
+        "a removed field has a name like com.shop.Cart.note", name);
+    removedFields.add(name);
     return this;
   }
 

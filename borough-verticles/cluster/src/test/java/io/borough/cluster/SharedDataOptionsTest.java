@@ -34,7 +34,8 @@ class SharedDataOptionsTest {
   @Test
   void aCopyHasEverySettingAndItsOwnLists() {
     SharedDataOptions options = new SharedDataOptions().setNamespace("shop").setLease(Duration.ofSeconds(3))
-        .setStopTimeout(Duration.ofSeconds(4)).allowClass(StringBuilder.class).allowPackage("com.shop");
+        .setStopTimeout(Duration.ofSeconds(4)).allowClass(StringBuilder.class).allowPackage("com.shop")
+        .confirmRemovedField("com.shop.Cart.note");
     SharedDataOptions copy = new SharedDataOptions(options);
     assertThat(copy).usingRecursiveComparison().isEqualTo(options);
     options.allowPackage("org");

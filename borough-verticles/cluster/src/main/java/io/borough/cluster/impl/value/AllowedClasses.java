@@ -35,10 +35,17 @@ public final class AllowedClasses {
 
   private final Map<String, Class<?>> classes = new HashMap<>();
   private final List<String> packagePrefixes;
+  private final Set<String> removedFields;
   private final ClassLoader loader;
 
   /** Allows the values of the JDK and Vert.x, classes with their serializable superclasses, and whole packages. */
   public AllowedClasses(Set<Class<?>> allowed, Set<String> packages) {
+    this(allowed, packages, Set.of());
+  }
+
+  /** Also takes the fields that are known to be removed and not renamed, each after its class's name and a dot. */
+  public AllowedClasses(Set<Class<?>> allowed, Set<String> packages, Set<String> removedFields) {
+    this.removedFields = removedFields;
     for (Class<?> type : allowed) {
       classes.put(type.getName(), type);
       for (Class<?> up = type; up != null && Serializable.class.isAssignableFrom(up); up = up.getSuperclass()) {
@@ -53,7 +60,7 @@ public final class AllowedClasses {
   /** Returns the class that reads a stored one; throws unless it is allowed. */
   Class<?> load(ObjectStreamClass stored) throws ObjectStreamException, ClassNotFoundException {
     Class<?> type = load(stored.getName());
-    RenamedFields.check(stored, type);
+    RenamedFields.check(stored, type, removedFields);
     return type;
   }
 

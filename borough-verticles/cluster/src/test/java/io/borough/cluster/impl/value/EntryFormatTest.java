@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Entry;
+import io.borough.cluster.SharedDataOptions;
 import io.borough.cluster.impl.Sha256;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
@@ -370,6 +371,17 @@ class EntryFormatTest {
         hex(ValueCodec.encode(new Before(500))).replace(hex("Before"), hex("Unread")))) {
       assertThatThrownBy(() -> ValueCodec.decode(bytes(stored), allowed)).hasMessageContainingAll("has no field cents");
     }
+  }
+
+  @Test
+  void theOptionsConfirmARemovalFromAClassThatCannotBeChanged() throws IOException, ReflectiveOperationException {
+    String stored = hex(ValueCodec.encode(new First()));
+    AllowedClasses allowed = new AllowedClasses(Set.of(Other.class, Alike.class), Set.of(),
+        new SharedDataOptions().confirmRemovedField(Other.class.getName() + ".cents").getRemovedFields());
+
+    assertThat(ValueCodec.decode(bytes(stored.replace(hex("First"), hex("Other"))), allowed)).isInstanceOf(Other.class);
+    assertThatThrownBy(() -> ValueCodec.decode(bytes(stored.replace(hex("First"), hex("Alike"))), allowed))
+        .hasMessageContaining("confirmRemovedField(\"" + Alike.class.getName() + ".cents\")");
   }
 
   private static EntryFormat allowing(Class<?>... classes) {
