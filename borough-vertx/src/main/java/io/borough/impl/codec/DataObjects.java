@@ -5,12 +5,15 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -26,7 +29,8 @@ public final class DataObjects {
     protected Optional<Form> computeValue(Class<?> type) {
       try {
         return Arrays.stream(type.getMethods()).filter(DataObjects::isWriter).findAny()
-            .flatMap(writer -> readerOf(type, writer.getReturnType()).map(reader -> new Form(writer, reader)));
+            .flatMap(writer -> readerOf(type, writer.getReturnType())
+                .map(reader -> new Form(type, writer, reader)));
       } catch (LinkageError e) { // a method that is never called may name a missing class
         return Optional.empty();
       }
@@ -36,10 +40,15 @@ public final class DataObjects {
   private static final class Form {
     private final Method writer;
     private final Executable reader;
+    private final List<Field> fields;
     private volatile boolean isArgument;
     private volatile boolean isResult;
 
-    Form(Method writer, Executable reader) {
+    Form(Class<?> type, Method writer, Executable reader) {
+      this.fields = Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+          .flatMap(each -> Arrays.stream(each.getDeclaredFields()))
+          .filter(each -> !Modifier.isStatic(each.getModifiers()) && !Modifier.isTransient(each.getModifiers()))
+          .toList();
       this.writer = writer;
       this.reader = reader;
       writer.trySetAccessible();
@@ -111,6 +120,53 @@ public final class DataObjects {
     } catch (ClassCastException e) {
       throw new IllegalArgumentException("the JSON is of another kind than " + type.getTypeName(), e);
     }
+  }
+
+  /**
+   * Returns the name of a primitive field that JSON lacks and that would be read as 0 or false, at any depth; or null.
+   * Only a name that {@code toJson()} writes for that value counts, so what a proxy sends is complete.
+   *
+   * @param json which {@link #fromJson} has read as the type
+   */
+  public static String lackIn(Object json, Type type) {
+    Form form = formOf(type);
+    if (form == null || json == null) {
+      return null;
+    } else if (type instanceof Class<?> plain) {
+      return json instanceof JsonObject object ? lackIn(object, plain, form) : null;
+    }
+    Stream<?> elements = json instanceof JsonArray array ? array.stream()
+        : json instanceof JsonObject map ? map.fieldNames().stream().map(map::getValue) : Stream.empty();
+    return elements.map(each -> lackIn(each, Elements.classOf(type))).filter(Objects::nonNull).findFirst().orElse(null);
+  }
+
+  private static String lackIn(JsonObject json, Class<?> type, Form form) {
+    for (Field field : form.fields) {
+      Object given = json.fieldNames().stream().filter(name -> names(name, field)).findFirst().map(json::getValue)
+          .orElse(null);
+      String lack = given != null ? lackIn(given, field.getGenericType())
+          : field.getType().isPrimitive() ? zeroIn(json, type, field) : null;
+      if (lack != null) {
+        return lack;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the name under which the object of some JSON writes 0 or false for a field, or null. */
+  private static String zeroIn(JsonObject json, Class<?> type, Field field) {
+    try {
+      JsonObject own = (JsonObject) toJson(fromJson(json.copy(), type), type);
+      return own.fieldNames().stream().filter(name -> names(name, field) && (Boolean.FALSE.equals(own.getValue(name))
+          || own.getValue(name) instanceof Number number && number.doubleValue() == 0)).findFirst().orElse(null);
+    } catch (RuntimeException e) { // an argument's own JSON need not work, or it is no object
+      return null;
+    }
+  }
+
+  /** The generated converters may write a name in snake case. */
+  private static boolean names(String name, Field field) {
+    return name.replace("_", "").equalsIgnoreCase(field.getName().replace("_", ""));
   }
 
   private static Object call(Executable member, Object value) {

@@ -1,5 +1,6 @@
 package io.borough.impl.service;
 
+import io.borough.impl.codec.DataObjects;
 import io.borough.impl.codec.fields.NullRule;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -40,8 +41,16 @@ final class AskedFields extends LinkedHashMap<String, Object> {
       } else if (nulls.forbids(1) && itemsOf(value).stream().anyMatch(Objects::isNull)) {
         return "the field " + asked.get(i) + " must have no null among its items";
       }
+      String inner = DataObjects.lackIn(wrapped(value), operation.arguments()[i]);
+      if (inner != null) {
+        return "the required field " + inner + " within " + asked.get(i) + " is missing or null";
+      }
     }
     return null;
+  }
+
+  private static Object wrapped(Object value) {
+    return new JsonArray().add(value).getValue(0);
   }
 
   private static Collection<?> itemsOf(Object value) {

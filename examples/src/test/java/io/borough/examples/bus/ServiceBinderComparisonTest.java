@@ -127,6 +127,17 @@ class ServiceBinderComparisonTest {
   }
 
   @Test
+  void aDataObjectWithoutAPrimitiveFieldIsRefusedByName() {
+    serve("Echo");
+    JsonObject misspelt = JsonObject.of("price", 500);
+
+    Map.of("price", misspelt, "basket", JsonObject.of("top", misspelt), "prices", JsonArray.of(misspelt),
+        "priceMap", JsonObject.of("a", JsonObject.of())).forEach((action, value) -> assertThat(refusalOf(
+            vertx.eventBus().request("Echoproxies", JsonObject.of("value", value),
+                new DeliveryOptions().addHeader("action", action)))).contains("400", "field unit_price"));
+  }
+
+  @Test
   void noProxyReachesAnInternalMethod() {
     serve("Echo");
     for (Call call : List.of(new Call("wipe"), new Call("reset"))) {
