@@ -32,11 +32,12 @@ public final class RowShapes {
    */
   public static Loss lossOf(Class<?> type, Buffer value) {
     ActorSchema reader = type == Buffer.class || type == String.class ? ActorSchema.EMPTY : readerOf(type);
-    return reader.types().isEmpty() ? null : lossOf(reader, StateCodecs.ofErased(type), value, field ->
-        RowTypes.makesRows(type) || field instanceof Simple simple && ShapeComparison.isPrimitive(simple.name()));
-  }
-
-  private static Loss lossOf(ActorSchema reader, Codec<?> codec, Buffer value, Predicate<Shape> required) {
+    if (reader.types().isEmpty()) {
+      return null;
+    }
+    Codec<?> codec = StateCodecs.ofErased(type);
+    Predicate<Shape> required = field ->
+        RowTypes.makesRows(type) || field instanceof Simple simple && ShapeComparison.isPrimitive(simple.name());
     Shape shape = reader.values().get(ActorSchemas.ONLY_VALUE);
     for (Loss loss : new StoredJson(reader, shape, value).losses(required)) {
       if (loss.name().equals(SealedTypes.NAME_FIELD) && isVariant(StateCodecs.typeOf(codec))) {

@@ -24,6 +24,7 @@ final class OutdatedRows {
     List<Typed> sameKey = made.stream().filter(each -> each.row().key().equals(stored.key())).toList();
     if (sameKey.size() == 1 && !UNTYPED.contains(sameKey.get(0).value())
         && !sameKey.get(0).row().value().equals(stored.value())) {
+      // Only this finds a field that has moved between two records: neither has both an unknown and a missing one.
       String loss = LostFields.in(stored.value(), sameKey.get(0).value());
       return loss == null ? null : "that its code may misread: " + loss;
     }

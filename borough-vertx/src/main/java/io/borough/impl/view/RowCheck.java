@@ -171,6 +171,7 @@ final class RowCheck {
     } catch (IllegalArgumentException e) {
       return Failures.messageOf(e);
     }
+    // valueAs lets two names of one field pass, and a renamed field of a class that ignores unknown ones.
     Loss loss = RowShapes.lossOf(made.value(), row.value());
     return loss == null ? null : loss.toString();
   }
