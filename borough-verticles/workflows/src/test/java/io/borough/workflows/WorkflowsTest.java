@@ -45,6 +45,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -159,7 +160,7 @@ class WorkflowsTest {
   }
 
   interface Checkout extends Workflow<Purchase, Receipt> {
-    Future<Void> approve(Approval approval);
+    Future<Void> approve(@Nullable Approval approval);
   }
 
   static final class CheckoutActor extends WorkflowActor<Purchase, Receipt> implements Checkout {
