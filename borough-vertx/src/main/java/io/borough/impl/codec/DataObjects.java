@@ -125,8 +125,6 @@ public final class DataObjects {
   /**
    * Returns the name of a primitive field that JSON lacks and that would be read as 0 or false, at any depth; or null.
    * Only a name that {@code toJson()} writes for that value counts, so what a proxy sends is complete.
-   *
-   * @param json which {@link #fromJson} has read as the type
    */
   public static String lackIn(Object json, Type type) {
     Form form = formOf(type);

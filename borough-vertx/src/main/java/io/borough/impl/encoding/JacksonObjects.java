@@ -255,7 +255,7 @@ final class JacksonObjects {
         try {
           JsonParser value = nulls == null ? parser : FieldWatch.ofValue(parser, nulls[i]);
           values[i] = OwnJson.isUsedFor(types[i])
-              ? DataObjects.fromJson(read(mapper, value, mapper.constructType(Object.class)), types[i])
+              ? dataObjectOf(read(mapper, value, mapper.constructType(Object.class)), types[i], reading)
               : read(mapper, value, readerOf(types[i], reading).getValueType());
         } catch (JsonMappingException e) {
           throw new IllegalArgumentException(ReadFailures.describe(e, types.length > 1 ? "value " + (i + 1) : ""), e);
@@ -267,6 +267,14 @@ final class JacksonObjects {
     } catch (IOException e) {
       throw refused(e);
     }
+  }
+
+  private static Object dataObjectOf(Object json, Type type, JsonReading reading) {
+    String lack = reading == JsonReading.REQUEST ? DataObjects.lackIn(json, type) : null;
+    if (lack != null) {
+      throw new IllegalArgumentException("the required field " + lack + " is missing or null");
+    }
+    return DataObjects.fromJson(json, type);
   }
 
   /** A whole argument or result that is declared as an {@code Object} is JSON of Vert.x, as a payload's body is. */

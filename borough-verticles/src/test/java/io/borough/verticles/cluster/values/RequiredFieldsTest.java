@@ -116,6 +116,19 @@ public class RequiredFieldsTest {
     }
   }
 
+  /** Jackson cannot read it. */
+  public static final class Volume {
+    private final long liters;
+
+    public Volume(JsonObject json) {
+      liters = json.getLong("liters", 0L);
+    }
+
+    public JsonObject toJson() {
+      return JsonObject.of("liters", liters);
+    }
+  }
+
   @JsonInclude(JsonInclude.Include.NON_DEFAULT)
   record Sparse(long count) {}
 
@@ -144,6 +157,8 @@ public class RequiredFieldsTest {
     void open(Account account);
 
     void grant(Quota quota);
+
+    void fill(Volume volume);
 
     void count(Sparse sparse);
 
@@ -186,6 +201,9 @@ public class RequiredFieldsTest {
 
     @Override
     public void grant(Quota quota) {}
+
+    @Override
+    public void fill(Volume volume) {}
 
     @Override
     public void count(Sparse sparse) {}
@@ -244,6 +262,7 @@ public class RequiredFieldsTest {
       configure | {'retries':1}                                    | limit
       open      | {'id':'a'}                                       | cents
       grant     | {}                                               | bytes
+      fill      | {'litres':5}                                     | liters
       flatten   | {'disk_size':1,'name':'a'}                       | disk_megabytes
       tag       | [null,[],null]                                   | value 1
       tag       | ['a',[null],null]                                | value 2
@@ -266,6 +285,7 @@ public class RequiredFieldsTest {
       configure | {'limit':1}
       open      | {'id':'a','cents':1}
       grant     | {'bytes':1}
+      fill      | {'liters':0}
       count     | {}
       flatten   | {'disk_megabytes':1}
       flatten   | {'name':'a'}
