@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -164,9 +165,9 @@ class StoredBytesTest {
         "the view days", "the view cities");
   }
 
-  record Both(long cents, long priceCents) {}
+  record Both(Long cents, @Nullable Long priceCents) {}
 
-  record Renamed(long priceCents) {}
+  record Renamed(@Nullable Long priceCents) {}
 
   interface Till<P> {
     Future<Void> pay(P price);
@@ -210,7 +211,7 @@ class StoredBytesTest {
 
     cluster.node(0).restart();
     borough.partition("till/1").cancelTimer("due").await();
-    borough.service(SecondTill.class, "till/2").pay(new Both(1, 1)).await();
+    borough.service(SecondTill.class, "till/2").pay(new Both(1L, 1L)).await();
     assertRefused(third, "a message in partition till/2");
   }
 
