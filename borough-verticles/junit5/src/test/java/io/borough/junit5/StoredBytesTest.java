@@ -33,12 +33,15 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Stored bytes decide on the changes that harm only some data. A guess is refused too. */
 @NodeTest
+@NullUnmarked // as its records are in an application without JSpecify
 @BoroughTest(perTest = true, strict = true, lenient = "*", callSeconds = 60, timeoutSeconds = 180)
 class StoredBytesTest {
   private static final Buffer PRICE = Buffer.buffer("{\"cents\":500}");
@@ -104,6 +107,27 @@ class StoredBytesTest {
 
     assertRefused(storing(1, Price.class, Codec.of(Placed.class)), "the key of the table rows", "order/1");
     cluster.roll(storing(0, Price.class, Codec.of(Wider.class)));
+  }
+
+  @Test
+  void aNewFieldThatIsNonNullNeedsAMigrationThatFillsIt() {
+    record Tagged(long cents, @NonNull List<String> tags) {
+      Tagged {
+        tags = List.copyOf(tags);
+      }
+    }
+
+    cluster.roll(storing(0, Price.class, Codec.int64()));
+    store(borough, "order/1", PRICE.toString());
+    store(borough, "order/2", PRICE.toString());
+
+    assertRefused(storing(1, Tagged.class, Codec.int64()), "the new field tags is non-null", "migrateState");
+
+    cluster.roll(Orders.of(1, Tagged.class).migrating((actor, step) -> step.turn().partition().equals("order/2")
+        ? Future.succeededFuture(true)
+        : step.takeValue("order", Price.class, old -> actor.order.set(new Tagged(old.cents(), List.of())))));
+    assertThat(read(borough, "order/1")).contains("cents=500");
+    assertThatThrownBy(() -> read(borough, "order/2")).hasMessageContaining("Convert it in migrateState");
   }
 
   record Street(String street) {}

@@ -214,7 +214,8 @@ public final class SchemaComparison {
     } else if (change.effect() == Effect.REDUCED) {
       add(Kind.NEEDS_VERSION, null, at, change.problem(), change.remedy() + ". Or deploy " + raise);
     } else {
-      add(Kind.NEEDS_VERSION, null, at, change.problem(), "Deploy " + raise);
+      add(Kind.NEEDS_VERSION, null, at, change.problem(), "Deploy " + raise
+          + ". A stored value reads a new field as null or 0, which its constructor must accept");
     }
   }
 
@@ -259,7 +260,7 @@ public final class SchemaComparison {
         case RENAMED, MISREAD, REQUIRED -> Kind.MISREADS_CALLS;
         // Each call of an older node has both of two merged fields, while it need not have a key or an alias.
         case MERGED -> each.path().endsWith("[key]") || each.lostField() != null ? Kind.MERGES : Kind.MISREADS_CALLS;
-        case UNREADABLE -> unreadable;
+        case UNREADABLE, UNSET -> unreadable;
         default -> Kind.WARNING;
       };
       boolean isNew = each.effect() == Effect.EXTENDED || each.effect() == Effect.LOSSY;

@@ -1,9 +1,13 @@
 package io.borough.impl.codec;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
@@ -13,7 +17,10 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -42,6 +49,7 @@ final class HelperGetters extends SimpleModule {
     super.setupModule(context);
     if (!JsonMappers.isAsRelease14()) {
       context.insertAnnotationIntrospector(new Components());
+      context.addBeanSerializerModifier(new Extras());
     }
   }
 
@@ -89,6 +97,50 @@ final class HelperGetters extends SimpleModule {
       return method.getAllAnnotations() != null
           && StreamSupport.stream(method.getAllAnnotations().annotations().spliterator(), false)
               .anyMatch(each -> each.annotationType().getName().startsWith("com.fasterxml."));
+    }
+  }
+
+  /** Lets no further getter of a record refuse the record: by throwing, or by returning another one without end. */
+  static final class Extras extends BeanSerializerModifier {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public List<BeanPropertyWriter> changeProperties(SerializationConfig config, BeanDescription description,
+        List<BeanPropertyWriter> all) {
+      Class<?> type = description.getBeanClass();
+      all.removeIf(each -> isExtra(type, each) && each.getType().hasRawClass(type));
+      all.replaceAll(each -> isExtra(type, each) ? new Extra(each) : each);
+      return all;
+    }
+
+    private static boolean isExtra(Class<?> type, BeanPropertyWriter property) {
+      return type.isRecord() && property.getClass() == BeanPropertyWriter.class
+          && property.getMember() instanceof AnnotatedMethod getter && !Components.isAnnotated(getter)
+          && Arrays.stream(type.getRecordComponents()).noneMatch(each -> each.getName().equals(getter.getName()));
+    }
+  }
+
+  private static final class Extra extends BeanPropertyWriter {
+    private static final long serialVersionUID = 1L;
+
+    Extra(BeanPropertyWriter getter) {
+      super(getter);
+    }
+
+    @Override
+    protected BeanPropertyWriter _new(PropertyName name) {
+      return new Extra(super._new(name));
+    }
+
+    @Override
+    public void serializeAsField(Object bean, JsonGenerator json, SerializerProvider provider) throws Exception {
+      try {
+        super.serializeAsField(bean, json, provider);
+      } catch (InvocationTargetException e) { // as for the average of nothing; Jackson has not written the name yet
+        if (!(e.getCause() instanceof RuntimeException)) {
+          throw e;
+        }
+      }
     }
   }
 

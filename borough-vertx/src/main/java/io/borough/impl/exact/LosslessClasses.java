@@ -59,7 +59,11 @@ final class LosslessClasses {
     }
   }
 
-  /** Refuses a field that no code restores from the JSON, and one that is restored from a property that none writes. */
+  /**
+   * Refuses a field that no code restores from the JSON, and one that is restored from a property that none writes.
+   *
+   * @param writer null for an argument without any getter, which only other languages can send
+   */
   static void checkFields(ObjectMapper mapper, JavaType type, BeanDeserializer reader, JsonSerializer<?> writer) {
     ValueInstantiator creators = reader.getValueInstantiator();
     List<MemberCode> reading = new ArrayList<>();
@@ -77,11 +81,13 @@ final class LosslessClasses {
             .filter(each -> each != null && each.hasAnnotation(JsonUnwrapped.class))) // which the reader does not list
         .forEach(each -> reading.add(codeOf(each)));
     List<MemberCode> writing = new ArrayList<>();
-    writer.properties().forEachRemaining(each -> writing.add(codeOf(each.getMember())));
+    if (writer != null) {
+      writer.properties().forEachRemaining(each -> writing.add(codeOf(each.getMember())));
+    }
     for (StateField field : StateField.find(mapper, type.getRawClass())) {
       String name = field.field().getName();
       boolean isGiven = reading.stream().anyMatch(code -> code.assigned().containsValue(name));
-      if (isGiven ? !mayReach(writing, name) : !mayReach(reading, name) && holdsData(field.field())) {
+      if (isGiven ? writer != null && !mayReach(writing, name) : !mayReach(reading, name) && holdsData(field.field())) {
         throw lost(field);
       }
     }

@@ -244,7 +244,8 @@ final class Proofs {
     for (Iterator<PropertyWriter> all = writer.properties(); all.hasNext();) {
       PropertyWriter written = all.next();
       SettableBeanProperty read = reader.findProperty(written.getName());
-      if (written.getClass() != BeanPropertyWriter.class || !isHarmless(written.getMember())) {
+      if (written.getClass() != BeanPropertyWriter.class && !Jackson.isOfBorough(written)
+          || !isHarmless(written.getMember())) {
         return Proof.NEVER;
       } else if (read != null) { // otherwise it is a helper's result, which readers skip
         if (!read.getType().equals(written.getType()) || !isHarmless(read.getMember()) || read.isIgnorable()

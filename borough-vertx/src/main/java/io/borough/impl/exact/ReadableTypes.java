@@ -78,7 +78,9 @@ public final class ReadableTypes {
     try {
       visit(mapper.constructType(type), null, null);
     } catch (JsonMappingException e) {
-      throw new IllegalArgumentException(e.getOriginalMessage(), e);
+      String problem = e.getOriginalMessage();
+      throw new IllegalArgumentException(problem + (!problem.contains("Key deserializer") ? ""
+          : ": give the key a @JsonValue text and a @JsonCreator that reads it, or use a list of entries"), e);
     }
   }
 
@@ -136,8 +138,9 @@ public final class ReadableTypes {
     if (lossless && fromObject && !delegates && bean instanceof BeanDeserializer plain && !type.isThrowable()
         && !visited.contains(type) && (property == null || property.getAnnotation(JsonSerialize.class) == null)) {
       JsonSerializer<?> serializer = writing.findValueSerializer(type);
-      if (serializer instanceof BeanSerializerBase || writing.isUnknownTypeSerializer(serializer)) {
-        LosslessClasses.checkFields(mapper, type, plain, serializer);
+      boolean isEmpty = writing.isUnknownTypeSerializer(serializer);
+      if (serializer instanceof BeanSerializerBase || isEmpty) {
+        LosslessClasses.checkFields(mapper, type, plain, isEmpty && !written ? null : serializer);
       }
     }
     if (written && property == null && type.isConcrete()) { // a property may have a serializer of its own
@@ -145,10 +148,13 @@ public final class ReadableTypes {
       if (writing.isUnknownTypeSerializer(serializer)) {
         throw refused(type, null, "has no public fields or getters");
       }
-      creatable &= fromObject || delegates || type.isThrowable() || !(serializer instanceof BeanSerializerBase);
+      boolean takesObject = creators.canCreateUsingArrayDelegate()
+          || delegates && !Proofs.isScalar(creators.getDelegateType(reading.getConfig()).getRawClass());
+      creatable &= fromObject || takesObject || type.isThrowable() || !(serializer instanceof BeanSerializerBase);
     }
     if (!creatable) {
-      throw refused(type, property, "has neither a constructor without parameters nor a @JsonCreator");
+      throw refused(type, property, "cannot be made from its JSON: make it a record, or mark its constructor"
+          + " @JsonCreator and each parameter @JsonProperty(\"name\")");
     }
     if (fromObject && visited.size() < Jackson.MAX_TYPES && visited.add(type)) {
       for (Iterator<SettableBeanProperty> properties = bean.properties(); properties.hasNext();) {

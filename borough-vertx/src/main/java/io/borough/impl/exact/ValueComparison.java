@@ -14,6 +14,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.net.URL;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
@@ -154,7 +155,8 @@ final class ValueComparison {
     Class<?> type = written.getClass();
     if (type != read.getClass()) {
       refuse("has a " + type.getName() + ", which is read as a " + read.getClass().getName()
-          + (written instanceof Number ? ": declare its class, or use a JsonObject"
+          + (written instanceof BigDecimal ? ": declare its class"
+              : written instanceof Number ? ": declare its class, or use a JsonObject"
               : ": declare its class, or a sealed interface"));
     } else if (written instanceof Optional<?> optional) {
       compare(optional.orElse(null), ((Optional<?>) read).orElse(null));

@@ -35,6 +35,8 @@ public final class ShapeComparison {
     LOSSY,
     /** Stored calls are read, and requests between older and newer code are refused. Only for arguments. */
     REQUIRED,
+    /** Old data is read with null in a new field that JSpecify calls non-null. */
+    UNSET,
     /** Old data is read, and older code misses a part of new data. */
     REDUCED,
     /** A field is gone, and its class says so. */
@@ -285,6 +287,10 @@ public final class ShapeComparison {
       } else if (findings.stream().noneMatch(each -> each.effect() == Effect.RENAMED && each.path().equals(path))) {
         if (requested && now.demanded().contains(name)) {
           addRequired(path, name);
+        } else if (now.demanded().contains(name)
+            && !(now.fields().get(name) instanceof Simple simple && isPrimitive(simple.name()))) {
+          add(Effect.UNSET, path, "the new field " + name + " is non-null, and older data lacks it",
+              "Make it @Nullable or an Optional");
         } else {
           addLossy(path, "older code drops the new field " + name);
         }

@@ -86,7 +86,8 @@ public final class WaivedChanges {
   }
 
   private void addOlder(ActorSchema was, List<ActorSchema> later) {
-    stateOf(was).keySet().forEach(key -> findings(key, was, now).stream().filter(Finding::isHarmful)
+    stateOf(was).keySet().forEach(key -> findings(key, was, now).stream()
+        .filter(each -> each.isHarmful() || each.effect() == Effect.UNSET)
         .filter(each -> later.stream().noneMatch(next -> hasAccepted(was, next, key, each))).forEach(each -> {
           concerned.add(key);
           if (!each.heirs().isEmpty()) {

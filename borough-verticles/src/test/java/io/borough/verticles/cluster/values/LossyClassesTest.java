@@ -117,6 +117,29 @@ public class LossyClassesTest {
     }
   }
 
+  record Mean(long total, long count) {
+    public long getAverage() {
+      return total / count;
+    }
+
+    public Mean getNegated() {
+      return new Mean(-total, count);
+    }
+  }
+
+  static final class Wrapped {
+    private final long cents;
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    Wrapped(long cents) {
+      this.cents = cents;
+    }
+
+    public long getCents() {
+      return cents;
+    }
+  }
+
   record Ledger(Map<String, List<Optional<Balance>>> balances) {}
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
@@ -263,6 +286,18 @@ public class LossyClassesTest {
     Invoice invoice = new Invoice(5);
     invoice.text = "five";
     assertThat(codec.decode(codec.encode(invoice)).gross).isEqualTo(10);
+  }
+
+  @Test
+  void aHelperThatFailsOrHasNoEndDoesNotRefuseItsRecord() {
+    assertThat(Codec.of(Mean.class).encode(new Mean(0, 0))).hasToString("{\"total\":0,\"count\":0}");
+    assertThat(Codec.of(Mean.class).encode(new Mean(6, 2))).hasToString("{\"total\":6,\"count\":2,\"average\":3}");
+  }
+
+  @Test
+  void aClassThatCannotBeReadIsRefusedWithItsRemedy() {
+    assertThatThrownBy(() -> ValueDeclaration.of("value", Wrapped.class, null)).hasMessageContaining("@JsonProperty");
+    assertThatThrownBy(() -> Codec.generic(new TypeReference<Map<Mean, Long>>() {})).hasMessageContaining("@JsonValue");
   }
 
   @Test

@@ -180,8 +180,9 @@ public final class FieldWatch extends JsonParserDelegate {
     ExpectedFields fields = object.fields;
     if (object.unknown != null) {
       String name = object.unknown.substring(0, Math.min(object.unknown.length(), MAX_SHOWN_CHARS));
-      throw refusal(("%s has no field %s, and the JSON lacks its %s. Mark a renamed field @JsonProperty(\"%2$s\") or"
-          + " @JsonAlias(\"%2$s\"), or confirm a removal by @JsonIgnoreProperties(\"%2$s\") on the class")
+      throw refusal(("%s has no field %s, and the JSON lacks its %s. If the name is not misspelt, mark a renamed"
+          + " field @JsonProperty(\"%2$s\") or @JsonAlias(\"%2$s\"), or confirm a removal by"
+          + " @JsonIgnoreProperties(\"%2$s\") on the class")
           .formatted(fields.typeName(), name, String.join(" and ", fields.missing(object.seen()))));
     }
     Expected lacking = object.complete ? fields.firstRequired(object.seen()) : null;
