@@ -25,7 +25,6 @@ import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.ActorSchemas;
 import io.borough.impl.schema.Difference;
 import io.borough.impl.schema.Difference.Kind;
-import io.borough.impl.schema.Shape;
 import io.borough.options.ActorOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;

@@ -48,8 +48,8 @@ import java.util.function.BiConsumer;
  * or compare only an id. The first difference refuses the value.
  */
 final class ValueComparison {
-  private static final String COMPUTED = ", because a constructor, a getter, a setter, an annotation or a setting of the"
-      + " mapper changes it: let them keep it, and compute in another method";
+  private static final String COMPUTED = ", because a constructor, a getter, a setter, an annotation or a setting of"
+      + " the mapper changes it: let them keep it, and compute in another method";
   private static final String SHIFTED = ", because of its format: declare an Instant, or disable the mapper's"
       + " WRITE_DATES_AS_TIMESTAMPS and ADJUST_DATES_TO_CONTEXT_TIME_ZONE";
   private static final Set<String> WITHOUT_DATA = Set.of("java.util.concurrent.locks", "java.util.logging");

@@ -18,7 +18,6 @@ import java.lang.reflect.Type;
 import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +37,8 @@ final class BusRecords implements MessageCodec<Object, Object> {
   private static final EscapingLog LOG = new EscapingLog(BusRecords.class);
   private static final int VERSION = 1;
   private static final ScopedValue<Boolean> KEEPS_JSON = ScopedValue.newInstance();
-  private static final Map<EventBus, BusRecords> OF_BUSES = new IdentityHashMap<>(); // guarded by itself
+  // Guarded by itself. It is weak, since a node that is never stopped must not keep its Vert.x alive.
+  private static final Map<EventBus, BusRecords> OF_BUSES = new WeakHashMap<>();
 
   private final Function<Object, String> applicationSelector;
   private final Function<Object, String> selector = this::select;
