@@ -115,6 +115,7 @@ class HazardsTest {
     assertThat(harming(Holder.VALUE, points, JsonObject.class, Confirmed.class)).isEmpty();
     assertThat(harming(Holder.VALUE, "{'name':'a','points':null}", JsonObject.class, Profile.class)).isEmpty();
     assertThat(harming(Holder.VALUE, "{'cents':null}", Boxed.class, Primitive.class)).containsExactly(Evidence.SCHEMAS);
+    assertThat(harming(Holder.VALUE, "{'all':[]}", Boxed.class, Primitive.class)).containsExactly(Evidence.SCHEMAS);
     assertThat(harming(Holder.VALUE, "{'all':[null],'cents':5,'computed':1}", Boxed.class, Primitive.class)).isEmpty();
   }
 

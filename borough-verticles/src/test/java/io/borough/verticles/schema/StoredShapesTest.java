@@ -118,6 +118,19 @@ class StoredShapesTest {
     assertThat(verdicts(Plain.class, Order.class, 0)).as("a new getter stores nothing").isEmpty();
   }
 
+  @Test
+  void aGetterOfTheFormerNameHidesNoRename() {
+    record Items(List<String> items) {}
+
+    record Lines(List<String> lines) {
+      public List<String> getItems() {
+        return lines;
+      }
+    }
+
+    assertThat(verdicts(Items.class, Lines.class, 1)).singleElement().asString().contains("MISREADS_STATE");
+  }
+
   enum Lenient { @JsonEnumDefaultValue HELD, PAID }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type", defaultImpl = Card.class)

@@ -29,7 +29,7 @@ public final class OrderedMaps extends BeanSerializerModifier {
 
   /** A generator that wants the exemption. Any other gets what Jackson writes. */
   public interface Listener {
-    /** Is told of each map that sorting might have changed. */
+    /** Learns of each map that sorting might have changed. */
     void keptOrder();
   }
 

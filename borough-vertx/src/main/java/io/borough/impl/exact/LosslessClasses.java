@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import io.borough.impl.codec.sealed.SealedTypes;
 import io.borough.impl.reflect.JdkClasses;
+import io.borough.impl.reflect.MemberCode;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedWithParams;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import io.borough.impl.reflect.JdkClasses;
+import io.borough.impl.reflect.MemberCode;
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;

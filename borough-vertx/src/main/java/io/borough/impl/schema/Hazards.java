@@ -109,13 +109,22 @@ public final class Hazards {
     addMerges(Holder.VALUE, key, place, change, value -> value, codec);
     if (change.read().isStructured()) {
       findings(change, Effect.NARROWED).forEach(each -> add(Holder.VALUE, key, Evidence.SCHEMAS, place + each.path(),
-          each.problem(), each.remedy() + OR_MIGRATE, value -> isNarrowed(value, change, codec)));
+          each.problem(), each.remedy() + OR_MIGRATE, value -> isNarrowed(value, change, codec)
+              || fillsAbsent(value, each, codec)));
     }
     if (change.written().isStructured()) {
       FieldChanges.retypedKeys(change.accepted(), change.read()).forEach(each -> add(Holder.VALUE, key,
           Evidence.SCHEMAS, place + each.text() + "[key]", "the type has changed, so a stored key may not equal the"
               + " key that the code looks up", "Keep the type" + OR_MIGRATE, each::isSetIn));
     }
+  }
+
+  /** A field that has become primitive reads 0 where a null was not written. */
+  private static boolean fillsAbsent(Buffer value, Finding finding, Codec<?> codec) {
+    String field = finding.path().substring(finding.path().lastIndexOf('.') + 1);
+    Buffer rewritten = codec == null ? null : OldForms.rewritten(codec, value.copy());
+    return rewritten != null && StoredJson.parse(value).findValues(field).size()
+        < StoredJson.parse(rewritten).findValues(field).stream().filter(each -> !each.isNull()).count();
   }
 
   /** A class may keep a name that its shape does not show, such as that of its subtype. */

@@ -236,7 +236,9 @@ public final class ShapeComparison {
     added.removeAll(now.computed());
     was.fields().keySet().stream().map(name -> readerOf(now, name)).filter(Objects::nonNull).forEach(added::remove);
     was.fields().forEach((name, shape) -> {
-      String reader = readerOf(now, name);
+      // A getter that is never read may stand for a field that was renamed.
+      String reader = now.computed().contains(name) && !added.isEmpty() && !now.ignored().contains(name) ? null
+          : readerOf(now, name);
       if (reader != null) {
         compare(shape, now.fields().get(reader), path + "." + name);
         if (requested && now.demanded().contains(reader) && shape instanceof Simple boxed

@@ -6,21 +6,25 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.borough.Payload;
 import io.borough.codec.Codec;
+import io.borough.impl.codec.fields.JsonReading;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +104,18 @@ class ChangedFieldsTest {
   }
 
   @Test
+  void aGetterOfTheFormerNameHidesNoRename() {
+    record Shimmed(long priceCents, String note) {
+      public long getCents() {
+        return priceCents;
+      }
+    }
+
+    assertRefused(() -> read(Shimmed.class, "{'cents':500,'note':'a'}"));
+    assertThat(read(Shimmed.class, "{'cents':500,'priceCents':500}")).isEqualTo(new Shimmed(500, null));
+  }
+
+  @Test
   void aRenamedFieldIsRefusedAtAnyDepthAndWithinVariants() {
     assertRefused(() -> read(Cart.class, "{'lines':{'a':[{'priceCents':1},{'cents':500}]},'owner':'ann'}"));
     assertRefused(() -> read(Charge.class, "{'type':'paid','cents':500}"));
@@ -133,6 +149,22 @@ class ChangedFieldsTest {
     assertThat(stored.toJsonObject().fieldNames()).containsExactlyInAnyOrder("label", "net_priceCents");
     assertThat(Codec.of(Helped.class).decode(stored).net.priceCents).isEqualTo(5);
     assertThat(charges.decode(charges.encode(new Paid(null, null)))).isEqualTo(new Paid(null, null));
+  }
+
+  static final class Job {
+    public final String name;
+    public int retries = 3;
+
+    @JsonCreator
+    Job(@JsonProperty("name") String name) {
+      this.name = Objects.requireNonNull(name);
+    }
+  }
+
+  @Test
+  void anInitializerCountsBesideACreatorThatRefusesNull() {
+    assertThat(JsonValues.fromLine(json("{'name':'x'}"), Job.class, JsonReading.REQUEST))
+        .hasFieldOrPropertyWithValue("retries", 3);
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.borough.impl.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -34,6 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The codecs of declared state. */
 @UnitTest
@@ -185,13 +185,12 @@ class OrderedCodecsTest {
   }
 
   @Test
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // work that doubles with each level never ends
   void theSpellingsOfALongOrDeepKeyAreFoundAtOnce() {
-    Node deep = IntStream.range(0, 24).boxed().reduce(new Node(0, Set.of()),
+    Node deep = IntStream.range(0, 40).boxed().reduce(new Node(0, Set.of()),
         (below, id) -> new Node(id, Set.of(below, new Node(-1, Set.of()))), (one, _) -> one);
-    assertTimeoutPreemptively(Duration.ofSeconds(10), () -> {
-      assertThat(KeyPlaces.toRead(Codec.of(Node.class), deep)).isNotEmpty();
-      assertThat(KeyPlaces.toRead(Codec.jsonArray(), new JsonArray(Collections.nCopies(300_000, "a")))).hasSize(1);
-    });
+    assertThat(KeyPlaces.toRead(Codec.of(Node.class), deep)).isNotEmpty();
+    assertThat(KeyPlaces.toRead(Codec.jsonArray(), new JsonArray(Collections.nCopies(1_000_000, "a")))).hasSize(1);
   }
 
   @Test

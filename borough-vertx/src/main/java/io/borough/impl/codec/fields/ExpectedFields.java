@@ -24,6 +24,7 @@ import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.borough.impl.codec.sealed.SealedTypes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,6 +43,7 @@ public final class ExpectedFields {
   private final String typeName;
   private final List<Expected> fields = new ArrayList<>();
   private final Map<String, Integer> positions; // by all known names; PASSED_OVER for those that no field reads
+  private final Map<String, Integer> echoes = new HashMap<>(); // names that are only written, of the field they repeat
   private final String[] ordered; // the names of the fields, for the comparison that each token makes
   private boolean open; // whether the class takes, or may write, any name
 
@@ -106,6 +108,8 @@ public final class ExpectedFields {
         positions.put(names.transform(each.getName()), fields.size());
         each.findAliases(config)
             .forEach(alias -> positions.putIfAbsent(names.transform(alias.getSimpleName()), fields.size()));
+        own.echoesOf(each).stream().filter(echo -> !ignored.getIgnored().contains(echo))
+            .forEach(echo -> echoes.put(names.transform(echo), fields.size()));
         fields.add(new Expected(names.transform(each.getName()), own.requires(each, nulls), nulls, group));
       }
     }
@@ -190,6 +194,15 @@ public final class ExpectedFields {
   /** Returns whether the class neither reads a name, nor writes it, nor ignores it on purpose. */
   boolean isUnknown(String name) {
     return !open && !positions.containsKey(name);
+  }
+
+  boolean isEcho(String name) {
+    return !open && echoes.containsKey(name);
+  }
+
+  /** Returns a name whose value would be lost, because the field that its getter repeats was not seen; or null. */
+  String firstLostEcho(Collection<String> names, boolean[] seen) {
+    return names.stream().filter(name -> !seen[echoes.get(name)]).findFirst().orElse(null);
   }
 
   List<String> missing(boolean[] seen) {

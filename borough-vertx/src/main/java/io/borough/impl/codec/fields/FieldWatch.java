@@ -11,6 +11,8 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.borough.impl.codec.fields.ExpectedFields.Expected;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Notes the fields of objects as their tokens pass, so that the check needs no second pass. An object is judged at its
@@ -32,6 +34,7 @@ public final class FieldWatch extends JsonParserDelegate {
     private int position = -1; // of the field that is being read, or -1 if that is none of the class's
     private NullRule whole = NullRule.NONE; // of a whole value
     private String unknown; // the first such name
+    private Set<String> echoes; // null while there are none
 
     Frame(ExpectedFields fields, int depth, boolean complete) {
       this.fields = fields;
@@ -128,7 +131,7 @@ public final class FieldWatch extends JsonParserDelegate {
     return this;
   }
 
-  /** Is short, and leaves all that is rare to other methods, so that the compiler inlines it. */
+  /** Stays short, and leaves all that is rare to other methods, so that the compiler inlines it. */
   private JsonToken note(JsonToken token) throws IOException {
     if (token == JsonToken.FIELD_NAME) {
       if (depth == frame.depth) {
@@ -168,6 +171,9 @@ public final class FieldWatch extends JsonParserDelegate {
     if (object.position < 0) {
       if (object.unknown == null && object.fields.isUnknown(name)) {
         object.unknown = name;
+      } else if (object.fields.isEcho(name)) {
+        object.echoes = object.echoes == null ? new TreeSet<>() : object.echoes;
+        object.echoes.add(name);
       }
     } else if (!object.seen()[object.position]) {
       object.seen[object.position] = true;
@@ -178,8 +184,10 @@ public final class FieldWatch extends JsonParserDelegate {
   /** Judges an object that lacks a field. */
   private static void judge(Frame object) throws JsonMappingException {
     ExpectedFields fields = object.fields;
-    if (object.unknown != null) {
-      String name = object.unknown.substring(0, Math.min(object.unknown.length(), MAX_SHOWN_CHARS));
+    String unknown = object.unknown != null || object.echoes == null ? object.unknown
+        : fields.firstLostEcho(object.echoes, object.seen());
+    if (unknown != null) {
+      String name = unknown.substring(0, Math.min(unknown.length(), MAX_SHOWN_CHARS));
       throw refusal(("%s has no field %s, and the JSON lacks its %s. If the name is not misspelt, mark a renamed"
           + " field @JsonProperty(\"%2$s\") or @JsonAlias(\"%2$s\"), or confirm a removal by"
           + " @JsonIgnoreProperties(\"%2$s\") on the class")

@@ -16,11 +16,14 @@ import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import io.borough.impl.reflect.MemberCode;
 import io.vertx.core.json.jackson.DatabindCodec;
 import java.io.IOException;
 import java.lang.reflect.Array;
@@ -42,6 +45,7 @@ final class OwnForm {
   private final Map<String, PropertyWriter> writers = new HashMap<>();
   private final boolean custom; // whether a serializer of the application decides on the fields
   private final Object fresh; // an object or a builder on which no setter was called, or null
+  private final AnnotatedMember creator; // the one with parameters, or null
 
   OwnForm(ObjectMapper mapper, DeserializationContext context, BeanDeserializerBase bean, BeanDescription read) {
     this.writing = mapper.getSerializationConfig();
@@ -53,6 +57,7 @@ final class OwnForm {
     }
     this.custom = writer != null && !(writer instanceof BeanSerializerBase || writer instanceof UnknownSerializer);
     this.fresh = freshOf(context, bean);
+    this.creator = bean.getValueInstantiator().getWithArgsCreator();
   }
 
   private JavaType builtBy(BeanDescription builder) {
@@ -122,6 +127,18 @@ final class OwnForm {
     return names;
   }
 
+  /** Returns the further names under which a getter repeats a field that is always written. */
+  List<String> echoesOf(SettableBeanProperty field) {
+    String held = writers.get(field.getName()) instanceof BeanPropertyWriter own && !own.willSuppressNulls()
+        ? returnedBy(own) : null;
+    return writers.values().stream().filter(each -> held != null && held.equals(returnedBy(each)))
+        .map(PropertyWriter::getName).filter(name -> !name.equals(field.getName())).toList();
+  }
+
+  private static String returnedBy(PropertyWriter getter) {
+    return getter.getMember() == null ? null : MemberCode.of(getter.getMember().getMember()).returned();
+  }
+
   NullRule nullsOf(SettableBeanProperty field) {
     PropertyWriter writer = writers.get(field.getName());
     return FieldNulls.of(read, field).and(writer == null ? NullRule.NONE : FieldNulls.of(writer.getMember()));
@@ -162,10 +179,15 @@ final class OwnForm {
         holder.fixAccess(true);
         return Objects.equals(holder.getValue(fresh), zeroOf(field));
       }
-      return field.getType().isPrimitive();
+      return field.getType().isPrimitive() && !isSetByCreator(field);
     } catch (RuntimeException e) { // a getter may refuse an object that is not filled yet
       return field.getType().isPrimitive();
     }
+  }
+
+  private boolean isSetByCreator(SettableBeanProperty field) {
+    Set<String> reached = MemberCode.of(creator == null ? null : creator.getMember()).fields();
+    return reached != null && holderOf(field) instanceof AnnotatedField holder && reached.contains(holder.getName());
   }
 
   /** Returns the getter or the field that shows a value, or null. The private field of a builder is no property. */

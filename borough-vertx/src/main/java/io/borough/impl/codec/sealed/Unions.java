@@ -73,7 +73,7 @@ public final class Unions {
   /**
    * Returns the variants of a union by each name that is read, in the order of {@code permits}.
    *
-   * @throws IllegalArgumentException with the change that mends it, when names clash or the variants are not all known
+   * @throws IllegalArgumentException with the remedy, when names clash or the variants are not all known
    */
   public Map<String, Class<?>> variantsOf(Class<?> union) {
     Map<String, Class<?>> variants = new LinkedHashMap<>();

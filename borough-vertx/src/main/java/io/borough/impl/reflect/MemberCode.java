@@ -1,6 +1,5 @@
-package io.borough.impl.exact;
+package io.borough.impl.reflect;
 
-import io.borough.impl.reflect.JdkClasses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -41,7 +40,7 @@ import java.util.Set;
  * @param assigned the fields to which it assigns an unchanged parameter, by the parameter's index
  * @param isPlain whether it does nothing but those assignments, or nothing but return its one field
  */
-record MemberCode(Set<String> fields, Map<Integer, String> assigned, boolean isPlain) {
+public record MemberCode(Set<String> fields, Map<Integer, String> assigned, boolean isPlain) {
   private static final MemberCode UNKNOWN = new MemberCode(null, Map.of(), false);
   private static final int ASSIGNMENT = 3; // loads this, loads the parameter, and puts the field
   private static final Set<String> REPEATABLE = Set.of("java/util/List.copyOf", "java/util/Set.copyOf",
@@ -54,7 +53,7 @@ record MemberCode(Set<String> fields, Map<Integer, String> assigned, boolean isP
   };
 
   /** Returns the code of a member, which may be null. A field counts as its own getter and setter. */
-  static MemberCode of(Member member) {
+  public static MemberCode of(Member member) {
     if (member instanceof Field field) {
       return new MemberCode(Set.of(field.getName()), Map.of(0, field.getName()), true);
     } else if (!(member instanceof Executable code) || Modifier.isStatic(code.getModifiers())) {
@@ -67,7 +66,7 @@ record MemberCode(Set<String> fields, Map<Integer, String> assigned, boolean isP
   }
 
   /** Returns the field whose value a getter returns as it is, or null. */
-  String returned() {
+  public String returned() {
     return isPlain && fields.size() == 1 ? fields.iterator().next() : null;
   }
 
