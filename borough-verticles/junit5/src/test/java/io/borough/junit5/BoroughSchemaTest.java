@@ -15,12 +15,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The check of a schema as a user's unit test runs it. */
 @Tag("unit")
+@NullUnmarked // as its records are in an application without JSpecify
 class BoroughSchemaTest {
   record First(long cents) {}
 

@@ -12,6 +12,7 @@ import io.borough.Table;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.codec.Codec;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
@@ -179,16 +180,15 @@ class StrictModeTest {
     assertFound("has a side effect", "the write :ticket = ");
   }
 
-  record Amount(Number cents) {}
-
   @Test
-  void aValueThatChangesIsFoundInAnActorAndInTheTest() {
-    borough.turns("amounts", turn -> Future.succeededFuture(Payload.of(new Amount(5L))));
-    borough.request("amounts", Payload.of("x")).await();
-    assertFound("is not read as it was written", "Amount.cents");
+  void aDoubtfulRecordedCallIsFoundInAnActorAndInTheTest() {
+    Runnable doubt = () -> DescribedCall.of(Shop.class, Shop::ticketFromOutside).warn("it is doubtful");
+    borough.turns("doubts", turn -> Future.<Payload>succeededFuture().onSuccess(_ -> doubt.run()));
+    borough.request("doubts", Payload.of("x")).await();
+    assertFound("Shop.ticketFromOutside", "it is doubtful");
 
-    Codec.of(Amount.class).encode(new Amount(5L));
-    assertFound("Amount.cents");
+    doubt.run();
+    assertFound("it is doubtful");
   }
 
   @Test

@@ -62,7 +62,10 @@ class TypedTasksTest {
   record Broken(String text) {
     @Override
     public String text() {
-      throw new IllegalStateException("no text");
+      if (text.isEmpty()) {
+        throw new IllegalStateException("no text");
+      }
+      return text;
     }
   }
 

@@ -137,7 +137,7 @@ class ViewChangesTest {
   @JsonInclude(JsonInclude.Include.NON_NULL)
   static final class Item {
     public String note;
-    private String hidden;
+    private transient String hidden;
 
     public String getTag() {
       return hidden;
