@@ -88,7 +88,8 @@ final class LosslessClasses {
     for (StateField field : StateField.find(mapper, type.getRawClass())) {
       String name = field.field().getName();
       boolean isGiven = reading.stream().anyMatch(code -> code.assigned().containsValue(name));
-      if (isGiven ? writer != null && !mayReach(writing, name) : !mayReach(reading, name) && holdsData(field.field())) {
+      boolean isNeverSet = !type.isRecordType() && !mayReach(reading, name) && holdsData(field.field());
+      if (isGiven ? writer != null && !mayReach(writing, name) : isNeverSet) {
         throw lost(field);
       }
     }

@@ -20,6 +20,7 @@ import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.codec.BoroughModule;
+import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Deploy;
 import io.borough.options.ActorOptions;
@@ -76,9 +77,6 @@ class EveryWayTest {
   private static final ValueDeclaration<Event> KEPT = ValueDeclaration.of("kept", Event.class, null);
   private static final Signal<Event> NEXT = Signal.of("next", Event.class);
   private static final AtomicLong NAMES = new AtomicLong();
-
-  private static Borough node;
-  private static Vertx vertx;
 
   sealed interface Event {}
 
@@ -207,9 +205,7 @@ class EveryWayTest {
   }
 
   @Deploy
-  static Future<?> deploy(Borough started, Vertx ofNode) {
-    node = started;
-    vertx = ofNode;
+  static Future<?> deploy(Borough node) {
     node.tasks(Echo.class, _ -> event -> event, new TaskOptions());
     node.view("kept", 1, "keeper/*", ViewFunction.ofValue(KEPT, (name, event) -> List.of(ViewRow.of(name, event))));
     return Future.all(node.deployService("keeper/*", Keeper.class, KeeperActor::new, new ActorOptions()),
@@ -297,9 +293,10 @@ class EveryWayTest {
   }
 
   @Test
-  void theEventBusKeepsAValue() {
+  void theEventBusKeepsAValue(BoroughCluster cluster) {
+    Vertx vertx = cluster.node(0).vertx();
     DeliveryOptions echo = new DeliveryOptions().addHeader("partition", "keeper/bus").addHeader("action", "echo");
-    node.expose("keepers", "keeper/*").await();
+    cluster.node(0).borough().expose("keepers", "keeper/*").await();
     check((event, _) -> vertx.eventBus().<Event>request("keepers", event, echo).await().body());
     check((event, _) -> OWN.readValue(vertx.eventBus()
         .<JsonObject>request("keepers", new JsonObject(jsonOf(event)), echo)
@@ -307,7 +304,8 @@ class EveryWayTest {
   }
 
   @Test
-  void aPagesRouteKeepsAValue(Borough borough) {
+  void aPagesRouteKeepsAValue(Borough borough, BoroughCluster cluster) {
+    Vertx vertx = cluster.node(0).vertx();
     Router router = Router.router(vertx);
     router.post("/keepers/:name/:method").handler(BoroughWeb.serviceHandler(borough, Keeper.class, "keeper/:name"));
     HttpServer server = vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1").await();
