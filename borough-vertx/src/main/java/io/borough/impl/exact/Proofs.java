@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -37,12 +38,15 @@ import com.fasterxml.jackson.databind.ser.BasicSerializerFactory;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.ser.std.JsonValueSerializer;
 import io.borough.impl.reflect.JdkClasses;
+import io.borough.impl.reflect.MemberCode;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -83,7 +87,7 @@ final class Proofs {
   private static final Set<Class<?>> OTHER_LEAVES = Set.of(OptionalInt.class, OptionalLong.class, OptionalDouble.class,
       Buffer.class, JsonObject.class, JsonArray.class, JsonNode.class);
   private static final Set<Class<?>> HARMLESS_ON_MEMBERS = Set.of(JsonProperty.class, JsonAlias.class, JsonGetter.class,
-      JsonInclude.class, JsonPropertyDescription.class);
+      JsonInclude.class, JsonPropertyDescription.class, JsonValue.class);
   private static final List<Class<? extends Annotation>> HARMFUL_ON_CLASSES = List.of(JsonFormat.class,
       JsonFilter.class, JsonIdentityInfo.class, JsonSerialize.class, JsonDeserialize.class);
   private static final Set<JsonInclude.Include> ALL = Set.of(JsonInclude.Include.USE_DEFAULTS,
@@ -197,6 +201,8 @@ final class Proofs {
       return Proof.ofArray(of(type.getContentType()));
     } else if (JdkClasses.isOfJdk(raw)) {
       return ofContainer(type);
+    } else if (writer instanceof JsonValueSerializer && reader instanceof BeanDeserializer wrapper) {
+      return isPlainWrapper(type, wrapper.getValueInstantiator()) ? Proof.ALWAYS : Proof.NEVER;
     }
     return writer instanceof BeanSerializerBase properties && reader instanceof BeanDeserializer bean
         && reader.handledType() == raw && omitsAtMostNull(annotations) ? ofObject(type, properties, bean) : Proof.NEVER;
@@ -211,6 +217,24 @@ final class Proofs {
     return type.isMapLikeType() && keepsKeys(type.getKeyType()) ? Proof.ofMap(of(type.getContentType()),
         !ALL.contains(mapper.getSerializationConfig().getDefaultPropertyInclusion().getContentInclusion()))
         : Proof.NEVER;
+  }
+
+  /** Returns whether a record is written as its only component, such as an id's text, and is made from that. */
+  private boolean isPlainWrapper(JavaType type, ValueInstantiator creators) throws IOException {
+    Class<?> raw = type.getRawClass();
+    if (!raw.isRecord() || raw.getRecordComponents().length != 1 || raw.getDeclaredConstructors().length != 1
+        || !config.introspect(type).getFactoryMethods().isEmpty()) {
+      return false;
+    }
+    RecordComponent only = raw.getRecordComponents()[0];
+    AnnotatedMember value = mapper.getSerializationConfig().introspect(type).findJsonValueAccessor();
+    boolean isRead = creators.canCreateUsingDelegate()
+        ? isHarmless(creators.getDelegateCreator().getParameter(0))
+        : only.getType() == String.class && creators.canCreateFromString();
+    return isRead && isHarmless(value) && isScalar(only.getType()) && only.getType() != BigDecimal.class
+        && of(mapper.constructType(only.getType())) == Proof.ALWAYS
+        && only.getName().equals(MemberCode.of(value.getMember()).returned())
+        && only.getName().equals(MemberCode.of(raw.getDeclaredConstructors()[0]).assigned().get(0));
   }
 
   private boolean keepsKeys(JavaType key) throws IOException {

@@ -177,6 +177,18 @@ public class ChangedValuesTest {
     }
   }
 
+  record Id(@JsonValue String text) {
+    Id {
+      Checked.MADE.incrementAndGet();
+    }
+  }
+
+  record Marked(@JsonValue String text) {
+    Marked {
+      text = "#" + text;
+    }
+  }
+
   sealed interface Sale {}
 
   record Order(List<Checked> lines, Map<DayOfWeek, Optional<Checked>> byDay, Box<Checked> boxed, Sale next)
@@ -405,7 +417,7 @@ public class ChangedValuesTest {
             Map.entry("Sparse.tags", new Sparse(List.of())), Map.entry("Dated.day", new Dated(new Date(5))),
             Map.entry("Priced.price", priced), Map.entry("Audit.trail", new Audit(new JsonArray())),
             Map.entry("Flipped.bits", new Flipped(new byte[1])), Map.entry("Sku.count", sku),
-            Map.entry("Titled.name", new Titled<>(new Key("x"), "Ada")))
+            Map.entry("Marked.text", new Marked("a")), Map.entry("Titled.name", new Titled<>(new Key("x"), "Ada")))
         .map(each -> DynamicTest.dynamicTest(each.getKey(), () -> assertThatThrownBy(
             () -> ViewRow.of("key", each.getValue())).hasMessageContainingAll(each.getKey(), "another method")));
   }
@@ -462,7 +474,9 @@ public class ChangedValuesTest {
   void plainRecordsAreNotReadBack() {
     Checked one = new Checked(1);
     Order inner = new Order(List.of(one), Map.of(DayOfWeek.MONDAY, Optional.of(one)), new Box<>(one), null);
+    Id id = new Id("a");
     long made = Checked.MADE.get();
+    Codec.of(Id.class).encode(id);
     Codec.of(Order.class).encode(new Order(List.of(one, one), Map.of(), null, inner));
     assertThat(Checked.MADE).hasValue(made);
   }
