@@ -11,6 +11,7 @@ import io.borough.impl.spi.BlockingFunction;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
 import io.borough.info.ViewInfo;
+import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
@@ -18,6 +19,7 @@ import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.streams.ReadStream;
@@ -551,8 +553,28 @@ public interface Borough {
     } catch (RejectedException e) {
       return Future.failedFuture(e);
     }
-    return deployActor(partitions,
-        new ServiceSupplier(() -> actor.get().serving(served), served.methodNames(), service), options);
+    ActorOptions chosen = options == null ? null : new ActorOptions(options);
+    if (chosen != null && !chosen.hasThreadingModel() && served.hasPlainResults()) {
+      chosen.setThreadingModel(ThreadingModel.VIRTUAL_THREAD).setClassLoader(options.getClassLoader());
+    } else {
+      chosen = null;
+    }
+    return deployActor(partitions, new ServiceSupplier(() -> actor.get().serving(served), served.methodNames(), service),
+        chosen == null ? options : chosen);
+  }
+
+  /**
+   * Deploys a service with the default {@link ActorOptions}.
+   *
+   * @param partitions the partitions' names, as in {@link #turns}
+   * @param service the interface
+   * @param actor makes an actor for a partition
+   * @param <A> the actors' class, which implements the interface
+   * @return the deployment id
+   */
+  default <A extends ServiceActor> Future<String> deployService(String partitions, Class<? super A> service,
+      Supplier<A> actor) {
+    return deployService(partitions, service, actor, new ActorOptions());
   }
 
   /**

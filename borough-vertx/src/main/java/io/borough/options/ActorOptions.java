@@ -3,6 +3,7 @@ package io.borough.options;
 import io.borough.error.ErrorCode;
 import io.borough.impl.error.Failures;
 import io.vertx.core.DeploymentOptions;
+import io.vertx.core.ThreadingModel;
 
 /**
  * Deployment options with the bounds of actors, for {@link io.borough.Borough#deployActor} and {@link
@@ -49,6 +50,7 @@ public final class ActorOptions extends DeploymentOptions {
   private int maxTasks = DEFAULT_MAX_TASKS;
   private int version;
   private boolean concurrentWhenBlocked;
+  private boolean namesThreadingModel;
 
   /** Makes the default options. */
   public ActorOptions() {}
@@ -72,6 +74,27 @@ public final class ActorOptions extends DeploymentOptions {
       version = actors.version;
       concurrentWhenBlocked = actors.concurrentWhenBlocked;
     }
+    namesThreadingModel = other.getThreadingModel() != DEFAULT_MODE
+        || other instanceof ActorOptions actors && actors.namesThreadingModel;
+  }
+
+  /**
+   * Sets where the actors run. Without it, a service with a plain or {@code void} result runs on virtual threads, and
+   * any other actor on an event loop.
+   *
+   * @param model not null
+   * @return this
+   */
+  @Override
+  public ActorOptions setThreadingModel(ThreadingModel model) {
+    super.setThreadingModel(model);
+    namesThreadingModel = true;
+    return this;
+  }
+
+  /** {@return whether a threading model was set} */
+  public boolean hasThreadingModel() {
+    return namesThreadingModel;
   }
 
   /** {@return the milliseconds for which an actor without requests is kept} */

@@ -11,9 +11,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Runs the tasks of many <i>strands</i> one after the other, in the order of their arrival, until one of them blocks.
@@ -26,7 +26,6 @@ import java.util.function.Supplier;
  * <p>Thread: any. Bound: one blocked thread for each strand; the callers bound the tasks.
  */
 final class SharedThread {
-  private static final long SAMPLE_NANOS = 1_000_000;
   /** The pause after a blocked thread was found. It doubles with each sample, so many such threads are found soon. */
   private static final long FIRST_SAMPLE_NANOS = 1 << 15;
   /** A shorter wait, as for a logger's lock, does not let a task overlap with others. */
@@ -35,6 +34,7 @@ final class SharedThread {
   private static final int ALERT_SAMPLES = 100;
   /** A thread that blocks in native code looks like one that computes or loads classes. */
   private static final int RUNNING_SAMPLES = 2_000;
+  private static final int LONG_SAMPLES = 500;
   private static final long CLOSE_MS = 5_000;
   private static final long INTERRUPTED_MS = 1_000;
 
@@ -307,7 +307,10 @@ final class SharedThread {
         continue;
       }
       current = worker;
-      monitored = monitored || next.strand != main && start(this::monitor);
+      if (!monitored && next.strand != main) {
+        monitored = true;
+        ThreadMonitor.watch(this);
+      }
       return worker == free ? code : null;
     }
     current = null;
@@ -325,24 +328,39 @@ final class SharedThread {
     }
   }
 
-  /** Counts samples and reads no clock, so that a pause of the whole process does not look like a blocked task. */
-  private void monitor() {
+  /**
+   * Looks at the current thread. It counts samples and reads no clock, so that a pause of the whole process does not
+   * look like a blocked task.
+   *
+   * @return the nanoseconds until the next sample
+   */
+  long sample() {
     lock.lock();
     try {
-      while (current != null) {
-        long pauseNanos = Math.min(SAMPLE_NANOS, FIRST_SAMPLE_NANOS << Math.min(calmSamples, Byte.SIZE));
-        lock.unlock();
-        LockSupport.parkNanos(pauseNanos);
-        lock.lock();
-        sample();
+      if (current == null && blocked.isEmpty()) {
+        monitored = false;
+        ThreadMonitor.forget(this);
+      } else {
+        sampleCurrent();
       }
-      monitored = false;
+      return FIRST_SAMPLE_NANOS << Math.min(calmSamples, Byte.SIZE);
     } finally {
       lock.unlock();
     }
   }
 
-  private void sample() {
+  /** Returns the threads of the blocked tasks, and that of the current one if it has run for long. Each may be null. */
+  List<Thread> longRunning() {
+    lock.lock();
+    try {
+      return Stream.concat(blocked.stream(), Stream.ofNullable(taskSamples < LONG_SAMPLES ? null : current))
+          .map(worker -> worker.thread).toList();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void sampleCurrent() {
     calmSamples = Math.min(calmSamples + 1, ALERT_SAMPLES);
     Thread thread = current == null || current.onMain || current.strand == main ? null : current.thread;
     // In this order: a thread that is parked at this lock has joined its queue before.

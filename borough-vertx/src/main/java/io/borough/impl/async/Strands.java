@@ -12,6 +12,7 @@ import io.vertx.core.impl.WorkerTaskQueue;
 import io.vertx.core.internal.ContextInternal;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
 /**
@@ -22,6 +23,10 @@ import java.util.function.Supplier;
  * takes a context that is no strand, which then stands for all strands. Thread: any.
  */
 public final class Strands {
+  /** A thread often starts the next one within a call, whose thread-local values are not those of the next call. */
+  private static final ThreadFactory THREADS =
+      Thread.ofVirtual().name("borough-virtual-thread-", 0).inheritInheritableThreadLocals(false).factory();
+
   private final ContextInternal verticle;
   private final SharedThread thread;
   private final Context main;
@@ -40,7 +45,7 @@ public final class Strands {
    */
   public static Context open(Context verticle, long maxBlockedMs) {
     return verticle.threadingModel() != ThreadingModel.VIRTUAL_THREAD ? verticle
-        : open(verticle, ((ContextInternal) verticle).workerPool().executor(), maxBlockedMs);
+        : open(verticle, task -> THREADS.newThread(task).start(), maxBlockedMs);
   }
 
   static Context open(Context verticle, Executor threads, long maxBlockedMs) {

@@ -43,7 +43,7 @@ public final class ActorVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     Supplier<? extends PartitionActor> supplier = registry.supplierOf(actors);
-    runnerContext = options.isConcurrentWhenBlocked() ? Strands.open(context, options.getTurnTimeoutMs()) : context;
+    runnerContext = Strands.open(context, options.getTurnTimeoutMs());
     runner = new TurnRunner(host, runnerContext, registry.metrics(), supplier, true, options, limit,
         registry.rulesOf(options), actors.pattern(), partition -> registry.serves(actors, partition));
     actors.add(runner, context);
