@@ -20,6 +20,7 @@ import com.fasterxml.jackson.databind.deser.std.ReferenceTypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.impl.TypeNameIdResolver;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.borough.impl.codec.AsyncKind;
 import io.borough.impl.codec.JsonMappers;
 import java.lang.reflect.Type;
@@ -152,7 +153,10 @@ public final class ReadableTypes {
           || delegates && !Proofs.isScalar(creators.getDelegateType(reading.getConfig()).getRawClass());
       creatable &= fromObject || takesObject || type.isThrowable() || !(serializer instanceof BeanSerializerBase);
     }
-    if (!creatable) {
+    if (!creatable && ClassUtil.isNonStaticInnerClass(type.getRawClass())) {
+      throw refused(type, property, "is an inner class, as every class of a compact source file is without static:"
+          + " declare it static, or make it a record");
+    } else if (!creatable) {
       throw refused(type, property, "cannot be made from its JSON: make it a record, or mark its constructor"
           + " @JsonCreator and each parameter @JsonProperty(\"name\")");
     }
