@@ -16,6 +16,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
+import io.borough.options.Transport;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -37,21 +38,35 @@ import org.jspecify.annotations.Nullable;
  * A node: one process's part of a cluster. It holds replicas (role DATA) or only asks (role CLIENT).
  *
  * <p>A Vert.x application starts its node by deploying a {@link BoroughVerticle}, and its verticles find that node by
- * {@link #shared(Vertx)}. A program that starts the node in its {@code main} calls {@code create}.
+ * {@link #shared(Vertx)}. A program that starts the node in its {@code main} calls {@code create}, and {@link #close}
+ * at its end.
  *
  * <p>An application deploys its services on every data node, and calls them from any node. Here {@code Counter} is an
  * interface of the application, and {@code CounterActor} is a {@link ServiceActor} that implements it:
  *
  * <pre>{@code
- * Borough borough = Borough.create(vertx, new BoroughOptions().setDataDir("data"));
- * borough.start(() -> borough.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions()))
- *     .compose(started -> borough.call(Counter.class, "counter/visitors", counter -> counter.add(1)));
+ * try (var node = Borough.create()) {
+ *   node.start(() -> node.deployService("counter/*", Counter.class, CounterActor::new)).await();
+ *   IO.println(node.service(Counter.class, "counter/visitors").add(1));
+ * }
  * }</pre>
  *
  * <p>Thread: any. Futures complete on the caller's context; every failure is a {@link
  * io.borough.error.BoroughException}. The handlers set here are called on a context of the node.
  */
-public interface Borough {
+public interface Borough extends AutoCloseable {
+  /**
+   * Makes a single node, as {@link #create(BoroughOptions)} does with the transport {@link Transport#SOCKETS} and no
+   * other option. It keeps its data in the folder {@code borough-data}, listens only on the loopback address, needs no
+   * Hazelcast, and reads no configuration. Does no I/O.
+   *
+   * @return a node that was not started
+   * @throws io.borough.error.RejectedException as {@link #create(BoroughOptions)} does
+   */
+  static Borough create() {
+    return create(new BoroughOptions().setTransport(Transport.SOCKETS));
+  }
+
   /**
    * Makes a node on the application's Vert.x. Does no I/O. Stopping the node leaves {@code vertx} open; closing {@code
    * vertx} undeploys the application's verticles and then stops the node, as {@link #stop()} says.
@@ -210,6 +225,20 @@ public interface Borough {
    *     then with {@code TIMEOUT} if {@code stopTimeoutMs} has cut off the {@code stop()} of a handler
    */
   Future<@Nullable Void> stop();
+
+  /**
+   * Stops the node as {@link #stop()} does, and waits until it has stopped. An interrupt does not end the wait, and
+   * stays set. A node that does not run needs no close, and takes any number of them.
+   *
+   * <p>Does nothing on a {@linkplain #shared(Vertx) shared} node, which its {@link BoroughVerticle} stops.
+   *
+   * @throws IllegalStateException on an event loop, in a turn of one of this node's services, and in any handler or
+   *     task on a Vert.x of the node's own. The node then runs on: call {@link #stop()} there, and do not wait for it
+   * @throws io.borough.error.BoroughException {@code TIMEOUT} as {@link #stop()} says, unless the node had stopped
+   *     before this call
+   */
+  @Override
+  void close();
 
   /**
    * Returns the node's id. It is kept in the data folder; a CLIENT's id lasts as long as this object.

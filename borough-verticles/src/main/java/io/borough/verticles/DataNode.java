@@ -163,7 +163,13 @@ final class DataNode extends AbstractNode {
   }
 
   @Override
+  protected boolean ownsVertx() {
+    return given == null;
+  }
+
+  @Override
   protected void share() {
+    super.share();
     shared = new SharedDeployments(given);
     deployer.share();
   }

@@ -121,7 +121,8 @@ public final class BoroughCluster {
    * such as {@code deployService} or {@code turns}, is made on every data node, again after each restart, and lasts as
    * long as the cluster. Calls without options have the deadline of {@link BoroughTest#callSeconds}.
    *
-   * @return the object that a parameter of the type {@link Borough} gets; it cannot be started or stopped
+   * @return the object that a parameter of the type {@link Borough} gets; it cannot be started or stopped, and closing
+   *     it does nothing
    */
   public Borough borough() {
     return borough;

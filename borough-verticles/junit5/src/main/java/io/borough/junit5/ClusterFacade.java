@@ -99,6 +99,8 @@ final class ClusterFacade implements InvocationHandler {
   public Object invoke(Object facade, Method method, Object[] arguments) throws Throwable {
     if (method.getName().equals("equals")) {
       return facade == arguments[0];
+    } else if (method.getName().equals("close")) { // as by a container that has the facade as a bean
+      return null;
     } else if (LIFECYCLE.contains(method.getName())) {
       return Future.failedFuture(ErrorCode.UNSUPPORTED.failure(
           method.getName() + ": the test kit starts and stops its nodes; use the methods of TestNode"));

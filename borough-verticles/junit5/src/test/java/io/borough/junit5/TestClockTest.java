@@ -195,4 +195,11 @@ class TestClockTest {
     assertThatThrownBy(() -> cluster.node(0).heal()).hasMessageContaining("is not isolated");
     assertThatThrownBy(() -> borough.stop().await()).hasMessageContaining("TestNode");
   }
+
+  @Test
+  void aContainerThatClosesTheClientDoesNotStopIt(Borough borough) {
+    borough.close();
+
+    assertThat(borough.ring().await().nodes()).isNotEmpty();
+  }
 }

@@ -21,6 +21,7 @@ import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.BlockingStep;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.ClientRuntime;
@@ -67,6 +68,7 @@ public abstract class AbstractNode implements Borough, HandlerTraffic.Host {
 
   private final ClientRuntime client;
   private final AtomicBoolean warnedOfTurn = new AtomicBoolean();
+  private volatile boolean isShared;
 
   /** Makes a node that sends its calls through this client. */
   protected AbstractNode(ClientRuntime client) {
@@ -75,8 +77,11 @@ public abstract class AbstractNode implements Borough, HandlerTraffic.Host {
 
   /** Makes this node the shared one of its Vert.x. Called once, before the application gets the node. */
   protected void share() {
-    // a node without deployments is shared as it is
+    isShared = true;
   }
+
+  /** Returns whether the node makes its own Vert.x, which its stop closes. */
+  protected abstract boolean ownsVertx();
 
   /** Undeploys what was deployed on this shared node, which has stopped and is replaced by another one. */
   protected void unshare() {
@@ -97,6 +102,33 @@ public abstract class AbstractNode implements Borough, HandlerTraffic.Host {
   protected final Future<Health> notRunning() {
     Health.Check joined = new Health.Check(Health.JOINED, "the node is not running");
     return Future.succeededFuture(new Health(nodeId(), List.of(joined)));
+  }
+
+  @Override
+  public final void close() {
+    if (isShared) {
+      return;
+    } else if (Context.isOnEventLoopThread()) {
+      throw new IllegalStateException("close() waits for the node's stop, and an event loop must not wait. The node is"
+          + " as it was: call stop(), which returns a Future");
+    } else if (stopWaitsFor(Vertx.currentContext())) {
+      throw new IllegalStateException("close() would wait for itself, because the node's stop ends the code that"
+          + " calls it. The node is as it was: call stop(), and do not await its Future");
+    }
+    boolean wasRunning = isOpen();
+    Throwable failure = BlockingStep.run("close", client.ticker().environment(), this::stop);
+    if (failure != null && wasRunning) { // otherwise the failure is that of an earlier stop, whose caller has it
+      throw Failures.of(failure);
+    }
+  }
+
+  private boolean stopWaitsFor(Context caller) {
+    try {
+      return caller != null && caller.owner() == client.vertx()
+          && (ownsVertx() || Contexts.localOfType(caller, ReadTurn.class) != null);
+    } catch (BoroughException notRunning) {
+      return false;
+    }
   }
 
   @Override

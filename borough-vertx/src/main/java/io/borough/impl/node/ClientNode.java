@@ -129,6 +129,11 @@ public final class ClientNode extends AbstractNode {
   }
 
   @Override
+  protected boolean ownsVertx() {
+    return source.isOwn();
+  }
+
+  @Override
   public Future<Void> start() {
     return life.start();
   }

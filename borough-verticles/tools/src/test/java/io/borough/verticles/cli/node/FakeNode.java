@@ -76,6 +76,11 @@ final class FakeNode implements Borough {
   }
 
   @Override
+  public void close() {
+    stop().await();
+  }
+
+  @Override
   public String nodeId() {
     return "self";
   }
