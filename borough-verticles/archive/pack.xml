@@ -38,10 +38,12 @@
       <fileset dir="target" includes="*.tar.gz" erroronmissingdir="false"/>
     </delete>
     <copy todir="${stage}">
-      <fileset dir="${borough.home}" includes="LICENSE bin/borough conf/** lib/*.jar" excludes="lib/${rocksdb}"/>
+      <fileset dir="${borough.home}" includes="LICENSE java.args bin/borough conf/** lib/*.jar"
+          excludes="lib/${rocksdb}"/>
       <fileset dir="src" includes="README.md"/>
     </copy>
     <copy todir="${stage}/examples" file="${checkout}/examples/target/borough-examples.jar"/>
+    <copy todir="${stage}/examples" file="${checkout}/examples/src/compact/Visitors.java"/>
     <copy todir="${stage}/examples/src">
       <fileset dir="${checkout}/examples/src/main/java"/>
     </copy>
@@ -53,7 +55,7 @@
     </copy>
   </target>
 
-  <!-- The launcher loads the library from lib/native; a program that is run with -cp 'lib/*' finds it in the jar. -->
+  <!-- The launcher and java.args load the library from lib/native; any other program finds it in the jar. -->
   <target name="one-native" depends="stage" unless="all">
     <patternset id="library" includes="librocksdbjni-${platform}.*"/>
     <unzip src="${borough.home}/lib/${rocksdb}" dest="${stage}/lib/native">

@@ -21,6 +21,11 @@
       <lineEnding>unix</lineEnding>
     </file>
     <file>
+      <source>src/dist/java.args</source>
+      <outputDirectory>.</outputDirectory>
+      <filtered>true</filtered>
+    </file>
+    <file>
       <source>${maven.multiModuleProjectDirectory}/LICENSE</source>
       <outputDirectory>.</outputDirectory>
     </file>

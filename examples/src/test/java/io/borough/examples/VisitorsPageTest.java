@@ -4,10 +4,9 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.examples.counter.Visitors.Counter;
-import io.borough.examples.counter.Visitors.CounterActor;
+import io.borough.ServiceActor;
+import io.borough.Value;
 import io.borough.junit5.BoroughTest;
-import io.borough.options.ActorOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.browser.Browser;
 import io.borough.verticles.kit.browser.NeedsBrowser;
@@ -25,10 +24,24 @@ import org.junit.jupiter.api.Test;
 @NeedsBrowser
 @BoroughTest(nodes = 1, callSeconds = 60)
 class VisitorsPageTest {
+  /** A copy of the README's service, since no code can name the classes of a compact source file. */
+  interface Counter {
+    long add(long amount);
+  }
+
+  static class CounterActor extends ServiceActor implements Counter {
+    final Value<Long> count = declareValue("count", Long.class, 0L);
+
+    @Override
+    public long add(long amount) {
+      return count.update(before -> before + amount);
+    }
+  }
+
   @Test
   void eachVisitCountsOnceAlsoWhenItsReplyIsLost(Borough node) throws IOException {
     String page = Files.readString(Pages.ROOT.resolve("README.md")).split("```html\n")[1].split("```")[0];
-    await(node.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions()));
+    await(node.deployService("counter/*", Counter.class, CounterActor::new));
     AtomicBoolean lost = new AtomicBoolean();
     Vertx vertx = Vertx.vertx();
     try (Browser browser = Browser.start()) {

@@ -52,7 +52,7 @@ class TarballTest {
     assertThat(home.resolve("lib/build-id")).content().matches("[0-9a-f]{64}\n");
     assertThat(home.resolve("lib")).isDirectoryNotContaining("glob:**.jsa");
     assertThat(List.of("README.md", "LICENSE", "conf/simplelogger.properties", "examples/borough-examples.jar",
-        "examples/src/io/borough/examples/counter/Visitors.java",
+        "examples/src/io/borough/examples/cart/CartActor.java",
         "lib/borough-workflows-" + System.getProperty("borough.version") + ".jar"))
         .allSatisfy(file -> assertThat(home.resolve(file)).isNotEmptyFile());
   }
@@ -79,6 +79,16 @@ class TarballTest {
 
     assertThat(output).contains("no native library for this platform, Linux on s390x", "-Dnatives=all", "exit code 1");
     assertThat(home.resolve("elsewhere")).doesNotExist();
+  }
+
+  @Test
+  void theReadmesProgramPrintsNothingButItsCount() throws Exception {
+    String command = Files.readString(home.resolve("README.md")).lines().filter(line -> line.startsWith("java "))
+        .findFirst().orElseThrow();
+
+    String output = run(home, "unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS; \"$JAVA_HOME\"/bin/" + command);
+
+    assertThat(output).endsWith("1\n").doesNotContain("WARNING", "INFO", "SLF4J");
   }
 
   /** The README's commands as they stand, but for free ports. Needs curl. */
