@@ -1,7 +1,6 @@
 package cash;
 
 import io.borough.Borough;
-import io.borough.options.ActorOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -13,7 +12,7 @@ public final class Tills {
   public static Future<Long> serveAndAdd(Borough borough, Vertx vertx) {
     // snippet: proxy-call
     Till till = new TillVertxEBProxy(vertx, "tills", new DeliveryOptions().addHeader("partition", "cash/7"));
-    return borough.deployService("cash/*", Till.class, TillActor::new, new ActorOptions())
+    return borough.deployService("cash/*", Till.class, TillActor::new)
         .compose(deployed -> borough.expose("tills", "cash/*"))
         .compose(exposed -> till.add(250));
     // end

@@ -20,23 +20,29 @@ public final class OneNode {
   /**
    * Starts a node, runs a program against it, and stops it, also when the program failed.
    *
-   * @param program called with the node when it serves
+   * @param program called on this thread when the node serves
    * @param <T> the type of the result
    * @return the program's result; its failure is thrown
    */
-  public static <T> T run(Function<Borough, Future<T>> program) throws IOException {
+  public static <T> T call(Function<Borough, T> program) throws IOException {
     Path folder = Files.createTempDirectory("borough-example");
     try {
       BoroughOptions options = new BoroughOptions().setDataDir(folder.toString());
       Borough borough = Borough.create(options);
       try {
-        return borough.start().compose(started -> program.apply(borough)).await();
+        borough.start().await();
+        return program.apply(borough);
       } finally {
         borough.stop().await();
       }
     } finally {
       delete(folder);
     }
+  }
+
+  /** Does the same for a program that returns a future. */
+  public static <T> T run(Function<Borough, Future<T>> program) throws IOException {
+    return call(borough -> program.apply(borough).await());
   }
 
   /** Does the same for a program that needs a Vert.x of its own, which is closed afterwards. */

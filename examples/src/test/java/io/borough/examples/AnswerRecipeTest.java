@@ -11,7 +11,6 @@ import io.borough.error.HandlerException;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
-import io.borough.options.ActorOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
@@ -79,8 +78,8 @@ class AnswerRecipeTest {
 
   @Deploy
   static Future<?> deploy(Borough node) {
-    return Future.all(node.deployService("pantry/*", Pantry.class, PantryActor::new, new ActorOptions()),
-        node.deployService("cook/*", Cook.class, CookActor::new, new ActorOptions()));
+    return Future.all(node.deployService("pantry/*", Pantry.class, PantryActor::new),
+        node.deployService("cook/*", Cook.class, CookActor::new));
   }
 
   @Test

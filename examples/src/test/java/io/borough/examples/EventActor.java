@@ -4,7 +4,6 @@ import io.borough.Borough;
 import io.borough.ServiceActor;
 import io.borough.Table;
 import io.borough.TableDeclaration;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 
 /** The seats of an event, which the guides of state and of feeds show. */
@@ -16,18 +15,16 @@ public final class EventActor extends ServiceActor implements Event {
   // end
 
   static Future<String> deploy(Borough borough) {
-    return borough.deployService("event/*", Event.class, EventActor::new, new DeploymentOptions());
+    return borough.deployService("event/*", Event.class, EventActor::new);
   }
 
   @Override
-  public Future<Void> hold(long seat) {
+  public void hold(long seat) {
     seats.put(seat, Seat.HELD);
-    return Future.succeededFuture();
   }
 
   @Override
-  public Future<Void> free(long first, long last) {
+  public void free(long first, long last) {
     seats.from(first).through(last).clear();
-    return Future.succeededFuture();
   }
 }

@@ -113,7 +113,7 @@ class ExamplesTest {
 
   @Test
   void theCartExampleOrdersItsItems() {
-    assertThat(CartExample.run(borough).await()).isEqualTo("bought {milk=1, tea=2}");
+    assertThat(CartExample.run(borough)).isEqualTo("bought {milk=1, tea=2}");
   }
 
   @Test

@@ -35,7 +35,7 @@ class FeedPageTest {
     String script = Files.readString(Path.of("../docs/guide/feeds.md")).split("```js\\R")[1].split("```")[0];
     await(EventActor.deploy(borough));
     Event event = borough.service(Event.class, "event/1");
-    List.of(10L, -3L, 9L, 2L, 11L).forEach(seat -> await(event.hold(seat)));
+    List.of(10L, -3L, 9L, 2L, 11L).forEach(event::hold);
     Vertx vertx = Vertx.vertx();
     Router router = FeedRecipeTest.routes(vertx, borough);
     router.get("/").handler(web -> web.response().putHeader("Content-Type", "text/html").end(PAGE.formatted(script)));
@@ -43,14 +43,14 @@ class FeedPageTest {
       browser.open(site.url());
       browser.awaitText("p", "seats -3HELD,2HELD,9HELD,10HELD,11HELD");
 
-      await(event.free(2, 10));
+      event.free(2, 10);
       browser.awaitText("p", "seats -3HELD,11HELD");
       await(borough.partition("event/1").drop());
-      await(event.hold(7));
+      event.hold(7);
       browser.awaitText("p", "seats 7HELD");
       assertThat(browser.takeConsoleErrors()).isEmpty();
 
-      site.beAway(browser, () -> await(event.hold(8)));
+      site.beAway(browser, () -> event.hold(8));
       browser.awaitText("p", "seats 7HELD,8HELD");
     } finally {
       await(vertx.close());

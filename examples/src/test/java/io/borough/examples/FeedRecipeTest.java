@@ -14,7 +14,6 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.web.BoroughWeb;
 import io.borough.web.FeedResponses;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.net.URI;
@@ -51,10 +50,9 @@ class FeedRecipeTest {
     TypedChangeStream<Long, Seat> feed = borough.partition("event/17").changes(SEATS, new ChangeOptions())
         .exceptionHandler(failure -> log.add("the feed has ended: " + failure))
         .handler(item -> log.add(item.kind() + " " + item.key() + " " + item.value())); // PUT 7 HELD
-    Future<Void> held = feed.started() // the feed has every write from here on
-        .compose(started -> borough.service(Event.class, "event/17").hold(7));
+    feed.started().await(); // the feed has every write from here on
+    borough.service(Event.class, "event/17").hold(7);
     // end
-    await(held);
     soon().until(() -> log.equals(List.of("PUT 7 HELD")));
     await(feed.close());
   }
@@ -62,7 +60,7 @@ class FeedRecipeTest {
   @Test
   void aCopyFollowsItsTable(Borough borough) {
     Event event = borough.service(Event.class, "event/2");
-    List.of(1L, 2L, 3L).forEach(seat -> await(event.hold(seat)));
+    List.of(1L, 2L, 3L).forEach(event::hold);
     // snippet: feed-copy
     Map<Long, Seat> copy = new ConcurrentHashMap<>();
     TypedChangeStream<Long, Seat> feed = borough.partition("event/2")
@@ -78,7 +76,7 @@ class FeedRecipeTest {
         });
     // end
     soon().until(() -> copy.size() == 3);
-    await(event.free(1, 2));
+    event.free(1, 2);
     soon().until(() -> copy.equals(Map.of(3L, Seat.HELD)));
     await(feed.close());
   }
@@ -87,7 +85,7 @@ class FeedRecipeTest {
   void aReaderResumesAfterItsSavedCursor(Borough borough) {
     AtomicReference<String> saved = new AtomicReference<>();
     for (String name : List.of("event/jazz/1", "event/jazz/2")) {
-      await(borough.service(Event.class, name).hold(1));
+      borough.service(Event.class, name).hold(1);
       TypedChangeStream<Long, Seat> feed = resume(borough, saved);
       soon().until(() -> log.contains("PUT " + name) && log.contains("SNAPSHOT_END null"));
       await(feed.close());
@@ -99,7 +97,7 @@ class FeedRecipeTest {
 
   @Test
   void aServerOfTheApplicationSendsAFeed(Borough borough) throws Exception {
-    await(borough.service(Event.class, "event/1").hold(7));
+    borough.service(Event.class, "event/1").hold(7);
     Vertx vertx = Vertx.vertx();
     try {
       int port = await(vertx.createHttpServer().requestHandler(routes(vertx, borough)).listen(0, "127.0.0.1"))

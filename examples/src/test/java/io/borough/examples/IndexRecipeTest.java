@@ -1,7 +1,6 @@
 package io.borough.examples;
 
 import static io.borough.testing.Futures.await;
-import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +23,6 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -37,15 +35,15 @@ class IndexRecipeTest {
 
   /** The members of one club. */
   public interface Club {
-    Future<Void> save(long id, Member member);
+    void save(long id, Member member);
 
-    Future<Void> remove(long id);
+    void remove(long id);
 
     /** Writes rows as the version without an index did. */
-    Future<Void> saveUnindexed(List<Member> all);
+    void saveUnindexed(List<Member> all);
 
     @Shared
-    Future<Map<String, Long>> idsByEmail();
+    Map<String, Long> idsByEmail();
   }
 
   static final class ClubActor extends ServiceActor implements Club {
@@ -54,27 +52,25 @@ class IndexRecipeTest {
     private final Table<String, Long> byEmail = declareTable("byEmail", String.class, Long.class);
 
     /** Inserts, changes or, given null, removes a member. */
-    private Future<Void> store(long id, Member member) {
-      return members.get(id).compose(old -> {
-        if (old != null) {
-          byEmail.delete(old.email());
-        }
-        if (member == null) {
-          members.delete(id);
-          return Future.succeededFuture();
-        }
+    private void store(long id, Member member) {
+      Member old = members.get(id).await();
+      if (old != null) {
+        byEmail.delete(old.email());
+      }
+      if (member == null) {
+        members.delete(id);
+      } else {
         members.put(id, member);
-        return index(id, member).mapEmpty();
-      });
+        index(id, member);
+      }
     }
 
-    private Future<Long> index(long id, Member member) {
-      return byEmail.update(member.email(), owner -> {
-        if (owner != null) {
-          throw new HandlerException(409, "EMAIL_TAKEN", "member " + owner + " has this email");
-        }
-        return id;
-      });
+    private void index(long id, Member member) {
+      Long owner = byEmail.get(member.email()).await();
+      if (owner != null) {
+        throw new HandlerException(409, "EMAIL_TAKEN", "member " + owner + " has this email");
+      }
+      byEmail.put(member.email(), id);
     }
     // end
 
@@ -84,27 +80,25 @@ class IndexRecipeTest {
     }
 
     @Override
-    public Future<Void> save(long id, Member member) {
-      return store(id, member);
+    public void save(long id, Member member) {
+      store(id, member);
     }
 
     @Override
-    public Future<Void> remove(long id) {
-      return store(id, null);
+    public void remove(long id) {
+      store(id, null);
     }
 
     @Override
-    public Future<Void> saveUnindexed(List<Member> all) {
+    public void saveUnindexed(List<Member> all) {
       for (int id = 0; id < all.size(); id++) {
         members.put((long) id, all.get(id));
       }
-      return Future.succeededFuture();
     }
 
     @Override
-    public Future<Map<String, Long>> idsByEmail() {
-      return byEmail.page(10_000).map(page ->
-          page.rows().stream().collect(Collectors.toMap(row -> row.key(), row -> row.value())));
+    public Map<String, Long> idsByEmail() {
+      return byEmail.page(10_000).await().toMap();
     }
   }
 
@@ -118,30 +112,30 @@ class IndexRecipeTest {
     await(deploy(borough, "club/*", 0));
     Club club = borough.service(Club.class, "club/chess");
     Partition partition = borough.partition("club/chess");
-    await(club.save(1, new Member("ada@a")));
-    await(club.save(2, new Member("bob@a")));
-    await(club.save(2, new Member("bob@a")));
+    club.save(1, new Member("ada@a"));
+    club.save(2, new Member("bob@a"));
+    club.save(2, new Member("bob@a"));
     BufferSink earlier = new BufferSink();
     await(partition.exportTo(earlier));
 
     for (long id : new long[] {2, 3}) { // a change and an insert
-      assertThat(failure(club.save(id, new Member("ada@a")))).hasMessageContaining("member 1 has this email");
+      assertThatThrownBy(() -> club.save(id, new Member("ada@a"))).hasMessageContaining("member 1 has this email");
     }
     BufferSink refused = new BufferSink();
     await(partition.exportTo(refused));
     assertThat(refused.text().lines().skip(1)).isEqualTo(earlier.text().lines().skip(1).toList());
 
-    await(club.save(1, new Member("ada@b")));
-    await(club.save(3, new Member("ada@a")));
-    await(club.remove(2));
-    await(club.remove(2));
-    assertThat(await(club.idsByEmail())).isEqualTo(Map.of("ada@b", 1L, "ada@a", 3L));
+    club.save(1, new Member("ada@b"));
+    club.save(3, new Member("ada@a"));
+    club.remove(2);
+    club.remove(2);
+    assertThat(club.idsByEmail()).isEqualTo(Map.of("ada@b", 1L, "ada@a", 3L));
     assertThat(await(partition.list(new ScanOptions()))).as("two rows in each table").hasSize(4);
 
     // A rewind is an import of the earlier state.
     await(partition.importFrom(new ListStream<>(List.of(Buffer.buffer(earlier.text())), null)));
-    await(club.save(2, new Member("ada@b")));
-    assertThat(await(club.idsByEmail())).isEqualTo(Map.of("ada@a", 1L, "ada@b", 2L));
+    club.save(2, new Member("ada@b"));
+    assertThat(club.idsByEmail()).isEqualTo(Map.of("ada@a", 1L, "ada@b", 2L));
   }
 
   /** A step has at most 1,000 rows, so the larger club takes several steps. */
@@ -150,12 +144,12 @@ class IndexRecipeTest {
     await(deploy(borough, "old/*", 0));
     Club unique = borough.service(Club.class, "old/unique");
     Club twice = borough.service(Club.class, "old/twice");
-    await(unique.saveUnindexed(LongStream.range(0, 1_100).mapToObj(id -> new Member(id + "@a")).toList()));
-    await(twice.saveUnindexed(List.of(new Member("ada@a"), new Member("ada@a"))));
+    unique.saveUnindexed(LongStream.range(0, 1_100).mapToObj(id -> new Member(id + "@a")).toList());
+    twice.saveUnindexed(List.of(new Member("ada@a"), new Member("ada@a")));
 
     cluster.roll(node -> deploy(node, "old/*", 1));
 
-    assertThat(await(unique.idsByEmail())).hasSize(1_100).containsEntry("1099@a", 1_099L);
-    assertThatThrownBy(() -> await(twice.idsByEmail())).hasMessageContaining("member 0 has this email");
+    assertThat(unique.idsByEmail()).hasSize(1_100).containsEntry("1099@a", 1_099L);
+    assertThatThrownBy(twice::idsByEmail).hasMessageContaining("member 0 has this email");
   }
 }

@@ -18,8 +18,6 @@ import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
-import io.vertx.core.DeploymentOptions;
-import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +36,7 @@ class ViewRecipeTest {
 
   /** An order that a customer places. */
   public interface Ordering {
-    Future<Void> place(String customer);
+    void place(String customer);
   }
 
   /** Keeps the order in the value that the view reads. */
@@ -46,15 +44,14 @@ class ViewRecipeTest {
     private final Value<Order> order = declareValue(ORDER);
 
     @Override
-    public Future<Void> place(String customer) {
+    public void place(String customer) {
       order.set(new Order("open", customer, 450));
-      return Future.succeededFuture();
     }
   }
 
   @Test
   void anOrderIsFoundAndCountedByItsStatus(Borough borough, BoroughCluster cluster) {
-    await(borough.deployService("order/*", Ordering.class, OrderActor::new, new DeploymentOptions()));
+    await(borough.deployService("order/*", Ordering.class, OrderActor::new));
     // snippet: view-declare
     borough.view("by-status", 1, "order/*", ViewFunction.ofValue(ORDER,
         (partition, order) -> List.of(ViewRow.of(order.status(), order))));
@@ -62,12 +59,12 @@ class ViewRecipeTest {
     cluster.awaitDrained();
     // snippet: view-list
     View byStatus = borough.view("by-status");
-    Future<ViewPage> open = borough.service(Ordering.class, "order/17").place("ada")
-        .compose(placed -> byStatus.awaitCurrent(Duration.ofSeconds(30))) // only to see this very order
-        .compose(current -> byStatus.list(new ScanOptions().setPrefix(ViewRow.keyOf("open")).setLimit(50)));
+    borough.service(Ordering.class, "order/17").place("ada");
+    byStatus.awaitCurrent(Duration.ofSeconds(30)).await(); // only to see this very order
+    ViewPage open = byStatus.list(new ScanOptions().setPrefix(ViewRow.keyOf("open")).setLimit(50)).await();
     // end
 
-    assertThat(await(open).rows()).singleElement().satisfies(row -> {
+    assertThat(open.rows()).singleElement().satisfies(row -> {
       assertThat(row.partition()).isEqualTo("order/17");
       assertThat(row.valueAs(Order.class)).isEqualTo(new Order("open", "ada", 450));
     });
@@ -81,15 +78,15 @@ class ViewRecipeTest {
     // end
     // snippet: view-totals-read
     View revenue = borough.view("revenue");
-    Future<Long> cents = revenue.totals(List.of("open")).map(totals -> totals.sum("cents"));
-    Future<ViewGroups> customers = revenue.groups(List.of("open"), new ScanOptions().setLimit(50), null);
+    long cents = revenue.totals(List.of("open")).await().sum("cents");
+    ViewGroups customers = revenue.groups(List.of("open"), new ScanOptions().setLimit(50), null).await();
     // end
-    assertThat(await(cents)).isEqualTo(450);
-    assertThat(await(customers).groups()).map(ViewTotals::parts).containsExactly(List.of("open", "ada"));
+    assertThat(cents).isEqualTo(450);
+    assertThat(customers.groups()).map(ViewTotals::parts).containsExactly(List.of("open", "ada"));
     // snippet: view-dated
-    Future<String> shown = revenue.dated(view -> view.totals(List.of("open")))
-        .map(total -> total.value().count() + (total.isStale() ? " as of " + total.lag() + " ago" : ""));
+    var total = revenue.dated(view -> view.totals(List.of("open"))).await();
+    String shown = total.value().count() + (total.isStale() ? " as of " + total.lag() + " ago" : "");
     // end
-    assertThat(await(shown)).startsWith(String.valueOf(await(revenue.totals(List.of("open"))).count()));
+    assertThat(shown).startsWith(String.valueOf(await(revenue.totals(List.of("open"))).count()));
   }
 }

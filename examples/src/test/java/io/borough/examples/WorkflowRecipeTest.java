@@ -9,7 +9,6 @@ import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
-import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
@@ -83,7 +82,7 @@ class WorkflowRecipeTest {
 
   // snippet: workflow-party
   public interface Party extends Workflow<Plan, String> {
-    Future<Void> confirm(int guests);
+    void confirm(int guests);
   }
 
   public static final class PartyActor extends WorkflowActor<Plan, String> implements Party {
@@ -112,8 +111,8 @@ class WorkflowRecipeTest {
     }
 
     @Override
-    public Future<Void> confirm(int guests) {
-      return deliver(GUESTS, guests);
+    public void confirm(int guests) {
+      deliver(GUESTS, guests).await();
     }
   }
   // end
@@ -270,7 +269,7 @@ class WorkflowRecipeTest {
   }
 
   interface Rent extends Workflow<Integer, Integer> {
-    Future<Void> quit();
+    void quit();
   }
 
   static final class RentActor extends WorkflowActor<Integer, Integer> implements Rent {
@@ -279,13 +278,13 @@ class WorkflowRecipeTest {
     }
 
     @Override
-    public Future<Void> quit() {
-      return deliver(NOTICE, "now");
+    public void quit() {
+      deliver(NOTICE, "now").await();
     }
   }
 
   interface Quote extends Workflow<Tour, String> {
-    Future<Void> reply(String offer);
+    void reply(String offer);
   }
 
   static final class QuoteActor extends WorkflowActor<Tour, String> implements Quote {
@@ -295,8 +294,8 @@ class WorkflowRecipeTest {
     }
 
     @Override
-    public Future<Void> reply(String offer) {
-      return deliver(REPLY, offer);
+    public void reply(String offer) {
+      deliver(REPLY, offer).await();
     }
   }
 
@@ -304,18 +303,18 @@ class WorkflowRecipeTest {
   static Future<?> deploy(Borough node) {
     node.tasks(Bank.class, _ -> new FakeBank(), new TaskOptions());
     return Future.all(List.of(deployParties(node),
-        node.deployService("sale/*", Sale.class, SaleActor::new, new ActorOptions()),
-        node.deployService("concert/*", Concert.class, ConcertActor::new, new ActorOptions()),
-        node.deployService("tour/*", Touring.class, TouringActor::new, new ActorOptions()),
-        node.deployService("outing/*", Outing.class, OutingActor::new, new ActorOptions()),
-        node.deployService("quote/*", Quote.class, QuoteActor::new, new ActorOptions()),
-        node.deployService("rent/*", Rent.class, RentActor::new, new ActorOptions())));
+        node.deployService("sale/*", Sale.class, SaleActor::new),
+        node.deployService("concert/*", Concert.class, ConcertActor::new),
+        node.deployService("tour/*", Touring.class, TouringActor::new),
+        node.deployService("outing/*", Outing.class, OutingActor::new),
+        node.deployService("quote/*", Quote.class, QuoteActor::new),
+        node.deployService("rent/*", Rent.class, RentActor::new)));
   }
 
   private static Future<?> deployParties(Borough node) {
     // snippet: workflow-deploy
     node.tasks(Agency.class, task -> new FakeAgency(task.id()), new TaskOptions());
-    return node.deployService("party/*", Party.class, PartyActor::new, new ActorOptions());
+    return node.deployService("party/*", Party.class, PartyActor::new);
     // end
   }
 
@@ -334,7 +333,7 @@ class WorkflowRecipeTest {
     Party party = borough.service(Party.class, "party/17");
     party.start(new Plan("barn", "busy")).await();
     party.watch().onSuccess(statuses -> statuses.handler(status -> show.accept(status.state())));
-    party.confirm(40).await();
+    party.confirm(40);
     String summary = Workflows.result(borough, Party.class, "party/17").await();
     // end
 
@@ -363,7 +362,7 @@ class WorkflowRecipeTest {
     Quote quote = borough.service(Quote.class, "quote/1");
     quote.start(new Tour(List.of("busy", "trio"))).await();
     cluster.awaitDrained();
-    quote.reply("300 euros").await();
+    quote.reply("300 euros");
 
     assertThat(Workflows.result(borough, quote).await()).isEqualTo("300 euros");
     assertThat(Workflows.unreadSignals(borough, "quote/1").await()).isEmpty();
@@ -411,7 +410,7 @@ class WorkflowRecipeTest {
     rent.start(1).await();
     cluster.awaitDrained();
     clock.advance(Duration.ofDays(30));
-    rent.quit().await();
+    rent.quit();
     assertThat(Workflows.result(borough, rent).await()).isEqualTo(2);
     assertThat(BOOKED.values()).containsExactlyInAnyOrder("month 1", "month 2");
   }

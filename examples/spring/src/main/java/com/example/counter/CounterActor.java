@@ -3,7 +3,6 @@ package com.example.counter;
 import io.borough.ServiceActor;
 import io.borough.Value;
 import io.borough.error.HandlerException;
-import io.vertx.core.Future;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.env.Environment;
@@ -23,18 +22,18 @@ class CounterActor extends ServiceActor implements Counter {
   // end
 
   @Override
-  public Future<Long> add(long amount) {
+  public long add(long amount) {
     if (amount < 1 || amount > maxAmount) {
       throw new HandlerException(400, "BAD_AMOUNT", "an amount is 1 to " + maxAmount);
     }
     count.set(count.get() + amount);
     // The count only grows, so no task replaces an earlier one with the same key.
     turn().runBlockingTask("history-" + count.get(), History.class, history -> history.store(amount));
-    return Future.succeededFuture(count.get());
+    return count.get();
   }
 
   @Override
-  public Future<Long> count() {
-    return Future.succeededFuture(count.get());
+  public long count() {
+    return count.get();
   }
 }

@@ -4,7 +4,6 @@ import io.borough.Borough;
 import io.borough.error.BoroughException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -27,8 +26,8 @@ class CounterController {
   }
 
   @GetMapping("/counters/{name}")
-  CompletionStage<Count> count(@PathVariable String name) {
-    return borough.service(Counter.class, "counter/" + name).count().map(Count::new).toCompletionStage();
+  Count count(@PathVariable String name) {
+    return new Count(borough.service(Counter.class, "counter/" + name).count());
   }
 
   /** Tasks write the database after their turns, so it may lack the latest additions. */
@@ -39,8 +38,8 @@ class CounterController {
 
   // snippet: spring-controller
   @PostMapping("/counters/{name}")
-  CompletionStage<Count> add(@PathVariable String name, @RequestParam(defaultValue = "1") long amount) {
-    return borough.service(Counter.class, "counter/" + name).add(amount).map(Count::new).toCompletionStage();
+  Count add(@PathVariable String name, @RequestParam(defaultValue = "1") long amount) {
+    return new Count(borough.service(Counter.class, "counter/" + name).add(amount));
   }
 
   @ExceptionHandler

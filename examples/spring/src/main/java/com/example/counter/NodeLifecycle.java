@@ -1,7 +1,6 @@
 package com.example.counter;
 
 import io.borough.Borough;
-import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
@@ -26,7 +25,7 @@ class NodeLifecycle implements SmartLifecycle {
     borough.start(() -> {
       borough.tasks(History.class, additions::historyFor,
           new TaskOptions().setMaxRunning(8).setMaxAttempts(Integer.MAX_VALUE));
-      return borough.deployService("counter/*", Counter.class, counters::getObject, new ActorOptions());
+      return borough.deployService("counter/*", Counter.class, counters::getObject);
     }).await();
     running = true;
   }

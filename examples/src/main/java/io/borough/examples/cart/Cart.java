@@ -2,7 +2,6 @@ package io.borough.examples.cart;
 
 import io.borough.Internal;
 import io.borough.Shared;
-import io.vertx.core.Future;
 import java.util.Map;
 
 // snippet: cart-interface
@@ -16,7 +15,7 @@ public interface Cart {
   Content content();
 
   /** Empties the cart into an order. The same order may be asked for again, and is returned again. */
-  Future<Outcome> checkOut(String orderId);
+  Outcome checkOut(String orderId);
 
   /** Empties the cart. */
   @Internal // no request can call it

@@ -4,7 +4,6 @@ import io.borough.ServiceActor;
 import io.borough.Table;
 import io.borough.Value;
 import io.borough.error.HandlerException;
-import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,18 +34,17 @@ public final class CartActor extends ServiceActor implements Cart {
   }
 
   @Override
-  public Future<Outcome> checkOut(String orderId) {
-    return orders.get(orderId).map(previous -> {
-      if (previous != null) {
-        return previous; // asked for again
-      } else if (content.get().items().isEmpty()) {
-        return new Empty();
-      }
-      Order order = new Order(orderId, content.get().items());
-      orders.put(orderId, order);
-      content.delete();
-      return order;
-    });
+  public Outcome checkOut(String orderId) {
+    Order previous = orders.get(orderId).await();
+    if (previous != null) {
+      return previous; // asked for again
+    } else if (content.get().items().isEmpty()) {
+      return new Empty();
+    }
+    Order order = new Order(orderId, content.get().items());
+    orders.put(orderId, order);
+    content.delete();
+    return order;
   }
   // end
 

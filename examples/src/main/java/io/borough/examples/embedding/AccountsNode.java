@@ -4,7 +4,6 @@ import io.borough.Borough;
 import io.borough.ConfiguredBoroughVerticle;
 import io.borough.examples.transfer.Account;
 import io.borough.examples.transfer.AccountActor;
-import io.borough.options.ActorOptions;
 import io.borough.web.BoroughHealth;
 import io.borough.web.BoroughWeb;
 import io.vertx.core.Future;
@@ -25,7 +24,7 @@ final class AccountsNode extends ConfiguredBoroughVerticle {
 
   @Override
   protected Future<?> deployments(Borough borough) {
-    return borough.deployService("account/*", Account.class, AccountActor::new, new ActorOptions());
+    return borough.deployService("account/*", Account.class, AccountActor::new);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.borough.examples.identity;
 import io.borough.ServiceActor;
 import io.borough.Value;
 import io.borough.error.HandlerException;
-import io.vertx.core.Future;
 import java.time.Duration;
 
 /** Keeps the name of the user who holds a seat. */
@@ -12,24 +11,22 @@ public final class SeatActor extends ServiceActor implements Seat {
 
   // snippet: identity-actor
   @Override
-  public Future<Void> hold() {
+  public void hold() {
     if (!holder.get().isEmpty()) {
       throw new HandlerException(409, "HELD", "the seat is held");
     }
     holder.set(turn().principal().name());
     turn().setTimer("lapse", Duration.ofMinutes(10), Seat.class, Seat::lapse);
-    return Future.succeededFuture();
   }
   // end
 
   @Override
-  public Future<String> holder() {
-    return Future.succeededFuture(holder.get());
+  public String holder() {
+    return holder.get();
   }
 
   @Override
-  public Future<Void> lapse() {
+  public void lapse() {
     holder.delete();
-    return Future.succeededFuture();
   }
 }

@@ -3,7 +3,6 @@ package io.borough.examples.identity;
 import io.borough.Borough;
 import io.borough.Interceptor;
 import io.borough.web.BoroughWeb;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -20,7 +19,7 @@ public final class SeatApplication {
     borough.interceptIncoming(Interceptor.requireUser(call ->
         !call.partition().startsWith("seat/staff-") || call.principal().claims().getBoolean("staff", false)));
     // end
-    return borough.deployService("seat/*", Seat.class, SeatActor::new, new DeploymentOptions());
+    return borough.deployService("seat/*", Seat.class, SeatActor::new);
   }
 
   /** Returns the application's routes. */
@@ -30,7 +29,7 @@ public final class SeatApplication {
     router.route().failureHandler(BoroughWeb.failureHandler());
     router.route().handler(BodyHandler.create(false)).handler(login);
     router.post("/seats/:id/hold").respond(routing ->
-        borough.service(Seat.class, "seat/" + routing.pathParam("id"), BoroughWeb.requestOptions(routing)).hold());
+        borough.run(Seat.class, "seat/" + routing.pathParam("id"), BoroughWeb.requestOptions(routing), Seat::hold));
     // end
     // snippet: identity-service
     router.post("/api/seats/:id/:method")

@@ -1,7 +1,6 @@
 package io.borough.examples.invoice;
 
 import io.borough.Borough;
-import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
 import io.vertx.core.Future;
 
@@ -19,7 +18,7 @@ public interface Payments {
     // snippet: task-function
     borough.tasks(Billing.class, task -> cents -> payments.charge(task.id(), cents),
         new TaskOptions().setMaxRunning(32));
-    return borough.deployService("invoice/*", Invoice.class, InvoiceActor::new, new ActorOptions());
+    return borough.deployService("invoice/*", Invoice.class, InvoiceActor::new);
     // end
   }
 }

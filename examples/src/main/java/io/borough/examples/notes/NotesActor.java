@@ -1,26 +1,16 @@
 package io.borough.examples.notes;
 
-import io.borough.Borough;
 import io.borough.Page;
 import io.borough.ServiceActor;
 import io.borough.Table;
 import io.borough.Value;
 import io.borough.error.HandlerException;
-import io.borough.options.ActorOptions;
-import io.vertx.core.Future;
-import io.vertx.core.ThreadingModel;
 
 // snippet: notes
 /** A notebook in its partition. */
 public final class NotesActor extends ServiceActor implements Notes {
   private final Value<Long> last = declareValue("last", Long.class, 0L);
   private final Table<Long, String> notes = declareTable("notes", Long.class, String.class);
-
-  /** Deploys the notebooks on a data node. */
-  public static Future<String> deploy(Borough borough) {
-    return borough.deployService("notes/*", Notes.class, NotesActor::new,
-        new ActorOptions().setConcurrentWhenBlocked(true).setThreadingModel(ThreadingModel.VIRTUAL_THREAD));
-  }
 
   @Override
   public long add(String text) {

@@ -1,26 +1,25 @@
 package io.borough.examples.rates;
 
 import io.borough.Shared;
-import io.vertx.core.Future;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 
 /** The rates of one currency. */
 public interface Rates {
   /** Stores the present rate. The token is the singleton's. */
-  Future<Void> quote(long token, BigDecimal rate);
+  void quote(long token, BigDecimal rate);
 
   /** Stores the closing rate of a past day. The token is that of the import's lock. */
-  Future<Void> correct(long token, LocalDate day, BigDecimal rate);
+  void correct(long token, LocalDate day, BigDecimal rate);
 
   /** Keeps the present rate as the closing rate of a day that has none. */
-  Future<Void> close(LocalDate day);
+  void close(LocalDate day);
 
   /** Returns the present rate; null before the first quote. */
   @Shared
-  Future<BigDecimal> present();
+  BigDecimal present();
 
   /** Returns the closing rate of a day, or null. */
   @Shared
-  Future<BigDecimal> closing(LocalDate day);
+  BigDecimal closing(LocalDate day);
 }

@@ -4,7 +4,6 @@ import io.borough.ServiceActor;
 import io.borough.Table;
 import io.borough.Value;
 import io.borough.cluster.Fences;
-import io.vertx.core.Future;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 
@@ -14,40 +13,33 @@ public final class RatesActor extends ServiceActor implements Rates {
   private final Table<LocalDate, BigDecimal> closings = declareTable("closings", LocalDate.class, BigDecimal.class);
 
   @Override
-  public Future<Void> quote(long token, BigDecimal rate) {
-    return Fences.check(turn(), "poller", token).map(checked -> {
-      present.set(rate);
-      return null;
-    });
+  public void quote(long token, BigDecimal rate) {
+    Fences.check(turn(), "poller", token).await();
+    present.set(rate);
   }
 
   // snippet: fenced-actor
   @Override
-  public Future<Void> correct(long token, LocalDate day, BigDecimal rate) {
-    return Fences.check(turn(), "import", token).map(checked -> {
-      closings.put(day, rate);
-      return null;
-    });
+  public void correct(long token, LocalDate day, BigDecimal rate) {
+    Fences.check(turn(), "import", token).await();
+    closings.put(day, rate);
   }
   // end
 
   @Override
-  public Future<Void> close(LocalDate day) {
-    return closings.get(day).map(closed -> {
-      if (closed == null && present.get() != null) { // the job may call again for the same day
-        closings.put(day, present.get());
-      }
-      return null;
-    });
+  public void close(LocalDate day) {
+    if (closing(day) == null && present.get() != null) { // the job may call again for the same day
+      closings.put(day, present.get());
+    }
   }
 
   @Override
-  public Future<BigDecimal> present() {
-    return Future.succeededFuture(present.get());
+  public BigDecimal present() {
+    return present.get();
   }
 
   @Override
-  public Future<BigDecimal> closing(LocalDate day) {
-    return closings.get(day);
+  public BigDecimal closing(LocalDate day) {
+    return closings.get(day).await();
   }
 }

@@ -3,7 +3,9 @@ package io.borough.examples.rates;
 import io.borough.Borough;
 import io.borough.Cron;
 import io.borough.cluster.BoroughSharedData;
+import io.borough.cluster.FencedLock;
 import io.borough.examples.OneNode;
+import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -37,21 +39,19 @@ public final class RatesExample {
     LocalDate day = LocalDate.of(2024, 1, 2);
     OneNode.run((vertx, borough) -> {
       RatesExample example = new RatesExample(borough, BoroughSharedData.create(vertx, borough));
-      return example.deploy(() -> Future.succeededFuture(new BigDecimal("1.08")))
-          .compose(deployed -> example.importDays(Map.of(day, new BigDecimal("1.10"))))
-          .compose(imported -> vertx.timer(2_000))
-          .compose(waited -> Future.all(example.rates.closing(day), example.rates.present()))
-          .onSuccess(both -> System.out.println(day + ": " + both.resultAt(0) + ", now: " + both.resultAt(1)))
-          .eventually(example.shared::close);
+      example.deploy(() -> Future.succeededFuture(new BigDecimal("1.08"))).await();
+      example.importDays(Map.of(day, new BigDecimal("1.10")));
+      vertx.timer(2_000).await();
+      System.out.println(day + ": " + example.rates.closing(day) + ", now: " + example.rates.present());
+      return example.shared.close();
     });
   }
 
   /** Deploys the service, the nightly job and the singleton, which asks the bank for its rate. */
   public Future<?> deploy(Supplier<Future<BigDecimal>> bank) {
-    borough.schedule("closing", Cron.parse("0 3 * * *", ZONE),
+    borough.scheduleBlocking("closing", Cron.parse("0 3 * * *", ZONE), new TaskOptions(),
         run -> rates.close(LocalDate.ofInstant(Instant.parse(run.key()), ZONE).minusDays(1)));
-    return borough.deployService("rates/*", Rates.class, RatesActor::new, new DeploymentOptions())
-        .compose(deployed -> poll(bank));
+    return borough.deployService("rates/*", Rates.class, RatesActor::new).compose(deployed -> poll(bank));
   }
 
   private Future<String> poll(Supplier<Future<BigDecimal>> bank) {
@@ -61,21 +61,25 @@ public final class RatesExample {
   }
 
   /** Stores the closing rates of past days. Imports do not mix: each waits for the one that runs. */
-  public Future<?> importDays(Map<LocalDate, BigDecimal> closings) {
+  public void importDays(Map<LocalDate, BigDecimal> closings) {
     // snippet: fenced-lock
-    return shared.fencedLock("import", Duration.ofMinutes(1))
-        .compose(lock -> store(lock.token(), closings).eventually(lock::unlock));
+    FencedLock lock = shared.fencedLock("import", Duration.ofMinutes(1)).await();
+    try {
+      closings.forEach((day, rate) -> rates.correct(lock.token(), day, rate));
+    } finally {
+      lock.unlock().await();
+    }
     // end
   }
 
   /** Imports as {@link #importDays(Map)} does, unless {@code cancelled} completes while it waits. */
-  public Future<?> importDays(Map<LocalDate, BigDecimal> closings, Future<?> cancelled) {
-    return shared.fencedLock("import", Duration.ofMinutes(1), cancelled)
-        .compose(lock -> store(lock.token(), closings).eventually(lock::unlock));
-  }
-
-  private Future<?> store(long token, Map<LocalDate, BigDecimal> closings) {
-    return Future.join(closings.keySet().stream().map(day -> rates.correct(token, day, closings.get(day))).toList());
+  public void importDays(Map<LocalDate, BigDecimal> closings, Future<?> cancelled) {
+    FencedLock lock = shared.fencedLock("import", Duration.ofMinutes(1), cancelled).await();
+    try {
+      closings.forEach((day, rate) -> rates.correct(lock.token(), day, rate));
+    } finally {
+      lock.unlock().await();
+    }
   }
 
   /** Asks the bank twice a second. Its timer ends when it is undeployed. */
@@ -94,7 +98,7 @@ public final class RatesExample {
     public Future<?> start() {
       vertx.setPeriodic(500, timer -> {
         if (poll.isComplete()) { // the next poll makes up for one that has failed
-          poll = bank.get().compose(rate -> rates.quote(token, rate));
+          poll = bank.get().compose(rate -> borough.run(Rates.class, "rates/USD", usd -> usd.quote(token, rate)));
         }
       });
       return Future.succeededFuture();

@@ -1,7 +1,6 @@
 package io.borough.examples.room;
 
 import io.borough.Shared;
-import io.vertx.core.Future;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Map;
@@ -9,22 +8,22 @@ import java.util.Map;
 /** A chat room. Its user is the principal of a call, so no argument can name another user. */
 public interface Room {
   /** Says something. A request with an id of its own says it once, however often it is sent. */
-  Future<Message> say(Draft draft);
+  Message say(Draft draft);
 
   /** Returns a page of a hundred messages, by the first one's number. Numbers begin at 1 and have no gaps. */
   @Shared
-  Future<List<Message>> messages(long from);
+  List<Message> messages(long from);
 
   /** Returns what was said after the message with this number, and what is said from now on. */
   @Shared
-  Future<ReadStream<Message>> news(long after);
+  ReadStream<Message> news(long after);
 
   /** Notes that the user is here, for half a minute, and the last message that she has read. */
-  Future<Void> seen(long number);
+  void seen(long number);
 
   /** Returns who is here, and the last message that each user has read. */
   @Shared
-  Future<Members> members();
+  Members members();
 
   /** What a user says, and the name of an uploaded file, or null. */
   record Draft(String text, String file) {

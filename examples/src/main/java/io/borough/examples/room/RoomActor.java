@@ -1,6 +1,5 @@
 package io.borough.examples.room;
 
-import io.borough.Page;
 import io.borough.ServiceActor;
 import io.borough.Subscribers;
 import io.borough.Table;
@@ -11,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -31,13 +31,13 @@ public final class RoomActor extends ServiceActor implements Room {
   private final Subscribers<Message> readers = new Subscribers<>();
 
   @Override
-  public Future<ReadStream<Message>> news(long after) {
-    return messages(after + 1).map(missed -> readers.add(missed, PAGE));
+  public ReadStream<Message> news(long after) {
+    return readers.add(messages(after + 1), PAGE);
   }
 
   @Override
-  public Future<Message> say(Draft draft) {
-    return Future.succeededFuture(add(user(), draft));
+  public Message say(Draft draft) {
+    return add(user(), draft);
   }
 
   private Message add(String user, Draft draft) {
@@ -51,16 +51,15 @@ public final class RoomActor extends ServiceActor implements Room {
   }
 
   @Override
-  public Future<List<Message>> messages(long from) {
-    return messages.from(from).page(PAGE).map(Page::values);
+  public List<Message> messages(long from) {
+    return messages.from(from).page(PAGE).await().values();
   }
   // end
 
   @Override
-  public Future<Void> seen(long number) {
+  public void seen(long number) {
     here.put(user(), true, Duration.ofSeconds(30));
     read.put(user(), number);
-    return Future.succeededFuture();
   }
 
   private String user() {
@@ -71,18 +70,15 @@ public final class RoomActor extends ServiceActor implements Room {
   }
 
   @Override
-  public Future<Members> members() {
-    return here.page(MAX_MEMBERS).compose(present ->
-        read.page(MAX_MEMBERS).map(marks -> new Members(present.keys(), marks.toMap())));
+  public Members members() {
+    return new Members(here.page(MAX_MEMBERS).await().keys(), read.page(MAX_MEMBERS).await().toMap());
   }
 
   @Override
   protected Future<Void> timer(Timer timer) { // an hour after the first message that no digest has
-    return messages.after(digest.get()).scan()
-        .collect(Collectors.groupingBy(row -> row.value().user(), TreeMap::new, Collectors.counting()))
-        .map(counts -> {
-          digest.set(add("digest", new Draft("messages of the last hour: %.3900s".formatted(counts), null)).number());
-          return null;
-        });
+    Map<String, Long> counts = messages.after(digest.get()).scan()
+        .collect(Collectors.groupingBy(row -> row.value().user(), TreeMap::new, Collectors.counting())).await();
+    digest.set(add("digest", new Draft("messages of the last hour: %.3900s".formatted(counts), null)).number());
+    return Future.succeededFuture();
   }
 }

@@ -3,7 +3,6 @@ package io.borough.examples.room;
 import io.borough.Borough;
 import io.borough.examples.OneNode;
 import io.borough.web.BoroughWeb;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -44,7 +43,7 @@ public final class RoomServer {
 
   /** Deploys the service, which every data node needs. */
   static Future<String> deploy(Borough borough) {
-    return borough.deployService("room/*", Room.class, RoomActor::new, new DeploymentOptions());
+    return borough.deployService("room/*", Room.class, RoomActor::new);
   }
 
   static Future<HttpServer> listen(Vertx vertx, Borough borough, int port) {

@@ -3,6 +3,7 @@ package io.borough.examples.cart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.examples.cart.Cart.Content;
 import io.borough.examples.cart.Cart.Item;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
@@ -12,17 +13,13 @@ import io.borough.junit5.TestNode;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SecondTier;
 import io.borough.testing.SmokeTest;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @NodeTest
@@ -32,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class CartTest {
   @Deploy
   static Future<?> deploy(Borough node) {
-    return node.deployService("cart/*", Cart.class, CartActor::new, new DeploymentOptions());
+    return node.deployService("cart/*", Cart.class, CartActor::new);
   }
 
   @Test
@@ -42,13 +39,13 @@ class CartTest {
 
     cluster.leaderOf("cart/ada").crash();
 
-    assertThat(cart.checkOut("order-17").await()).isEqualTo(new Cart.Order("order-17", Map.of("tea", 2)));
+    assertThat(cart.checkOut("order-17")).isEqualTo(new Cart.Order("order-17", Map.of("tea", 2)));
   }
   // end
 
   @Test
   void anEmptyCartMakesNoOrder(Borough borough) {
-    assertThat(borough.service(Cart.class, "cart/eve").checkOut("order-18").await()).isEqualTo(new Cart.Empty());
+    assertThat(borough.service(Cart.class, "cart/eve").checkOut("order-18")).isEqualTo(new Cart.Empty());
   }
 
   @Test
@@ -79,42 +76,41 @@ class CartTest {
   void manyCartsAreCalledSixtyFourAtATime(Borough borough) {
     List<String> names = IntStream.range(0, 200).mapToObj(number -> "cart/many-" + number).toList();
 
-    addTeaToAll(borough, names).await();
+    // snippet: many-calls
+    List<Content> contents = names.stream()
+        .gather(Gatherers.mapConcurrent(64, name -> borough.service(Cart.class, name).add(new Item("tea", 1))))
+        .toList();
+    // end
 
+    assertThat(contents).hasSameSizeAs(names).containsOnly(new Content(Map.of("tea", 1)));
     assertThat(borough.partitions("cart/many-").collect(Collectors.toList()).await()).hasSameSizeAs(names);
     assertThat(borough.service(Cart.class, "cart/many-199").content().items()).isEqualTo(Map.of("tea", 1));
   }
 
-  // snippet: many-calls
-  static Future<?> addTeaToAll(Borough borough, List<String> carts) {
-    Queue<String> left = new ConcurrentLinkedQueue<>(carts);
-    return Future.all(Stream.generate(() -> Future.<Void>future(lane -> addTea(borough, left, lane)))
-        .limit(64).toList());
-  }
+  @Test
+  void anEventLoopCallsACartWithoutBlocking(Borough borough, BoroughCluster cluster) {
+    Future<Content> added = cluster.node(0).vertx().timer(1).compose(onEventLoop -> {
+      // snippet: cart-future
+      Future<Content> content = borough.call(Cart.class, "cart/flo", cart -> cart.add(new Item("tea", 2)));
+      // end
+      return content;
+    });
 
-  static void addTea(Borough borough, Queue<String> left, Promise<Void> lane) {
-    String name = left.poll();
-    if (name == null) {
-      lane.complete();
-    } else {
-      borough.call(Cart.class, name, cart -> cart.add(new Item("tea", 1)))
-          .onComplete(content -> addTea(borough, left, lane), lane::fail);
-    }
+    assertThat(added.await().items()).isEqualTo(Map.of("tea", 2));
   }
-  // end
 
   @Test
   @SecondTier
   void anOrderIsReturnedAgainAfterAllNodesHaveCrashed(Borough borough, BoroughCluster cluster) {
     Cart cart = borough.service(Cart.class, "cart/di");
     cart.add(new Item("tea", 2));
-    Cart.Outcome order = cart.checkOut("order-17").await();
+    Cart.Outcome order = cart.checkOut("order-17");
     cart.add(new Item("rice", 1));
 
     cluster.nodes().forEach(TestNode::crash);
     cluster.nodes().forEach(TestNode::restart);
 
-    assertThat(cart.checkOut("order-17").await()).isEqualTo(order);
+    assertThat(cart.checkOut("order-17")).isEqualTo(order);
     assertThat(cart.add(new Item("rice", 1)).items()).isEqualTo(Map.of("rice", 2));
   }
 }

@@ -1,8 +1,8 @@
 package io.borough.examples.identity;
 
 import static io.borough.testing.Futures.await;
-import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.AddedParameter;
 import io.borough.Borough;
@@ -51,12 +51,12 @@ class SeatTest {
     // snippet: identity-test
     Seat seat = cluster.as("ada").service(Seat.class, "seat/7");
     // end
-    await(seat.hold());
-    assertThat(await(seat.holder())).isEqualTo("ada");
-    assertThat(await(seat.lapse().map("lapsed").otherwise(Throwable::getMessage))).contains("has no method lapse");
+    seat.hold();
+    assertThat(seat.holder()).isEqualTo("ada");
+    assertThatThrownBy(seat::lapse).hasMessageContaining("has no method lapse");
     cluster.clock().advance(Duration.ofMinutes(11));
     cluster.awaitDrained();
-    assertThat(await(seat.holder())).isEmpty();
+    assertThat(seat.holder()).isEmpty();
   }
 
   @Test
@@ -66,10 +66,10 @@ class SeatTest {
     Seat seat = borough.service(Seat.class, "seat/8", new RequestOptions().setPrincipal(ada));
     // end
     Seat anonymous = borough.service(Seat.class, "seat/8");
-    assertThat(await(anonymous.hold().map("held").otherwise(Throwable::getMessage))).isEqualTo("log in first");
-    await(seat.hold());
-    assertThat(await(seat.holder())).isEqualTo("ada");
-    assertThat(await(anonymous.holder().otherwise(Throwable::getMessage))).isEqualTo("log in first");
+    assertThatThrownBy(anonymous::hold).hasMessage("log in first");
+    seat.hold();
+    assertThat(seat.holder()).isEqualTo("ada");
+    assertThatThrownBy(anonymous::holder).hasMessage("log in first");
   }
 
   /** The timer stores no claims, so the rule would refuse it. */
@@ -79,12 +79,12 @@ class SeatTest {
     Seat own = borough.service(Seat.class, "seat/staff-1",
         new RequestOptions().setPrincipal(Principal.of("cy", JsonObject.of("staff", true))));
 
-    assertThat(failure(other.hold())).hasMessageContaining("may not");
-    await(own.hold());
-    assertThat(failure(other.holder())).hasMessageContaining("may not");
+    assertThatThrownBy(other::hold).hasMessageContaining("may not");
+    own.hold();
+    assertThatThrownBy(other::holder).hasMessageContaining("may not");
     cluster.clock().advance(Duration.ofMinutes(11));
     cluster.awaitDrained();
-    assertThat(await(own.holder())).isEmpty();
+    assertThat(own.holder()).isEmpty();
   }
 
   @Test
@@ -101,7 +101,7 @@ class SeatTest {
     assertThat(hold(port, "User", "eve", "Idempotency-Key", "k").body()).contains("REQUEST_ID_REUSED");
     assertThat(hold(port, "User", "ada", "Idempotency-Key", "\"\"").body()).contains("is empty");
     assertThat(hold(port, "User", "ada", "Idempotency-Key", "a", "Idempotency-Key", "b").body()).contains("twice");
-    assertThat(await(cluster.as("bob").service(Seat.class, "seat/9").holder())).isEqualTo("ada");
+    assertThat(cluster.as("bob").service(Seat.class, "seat/9").holder()).isEqualTo("ada");
   }
 
   /** A part of the seats' interface. */

@@ -18,7 +18,7 @@ class NotesTest {
   @SmokeTest
   @BoroughTest(strict = true, callSeconds = 60)
   void aNoteIsAddedAndExtended(Borough borough) {
-    NotesActor.deploy(borough).await();
+    borough.deployService("notes/*", Notes.class, NotesActor::new).await();
     Notes notes = borough.service(Notes.class, "notes/ada");
     notes.append(notes.add("buy"), " tea");
 
@@ -28,7 +28,7 @@ class NotesTest {
   @Test
   @BoroughTest(nodes = 3, strict = true, callSeconds = 60)
   void notesArePagedFromTheNewestAfterAFailOverAndADay(Borough borough, BoroughCluster cluster, TestClock clock) {
-    NotesActor.deploy(borough).await();
+    borough.deployService("notes/*", Notes.class, NotesActor::new).await();
     Notes notes = borough.service(Notes.class, "notes/ada");
     notes.append(notes.add("buy"), " tea");
     notes.add("call Bob");

@@ -35,9 +35,9 @@ class RatesRecipeTest {
     Rates rates = borough.service(Rates.class, "rates/USD");
     LocalDate day = LocalDate.of(2020, 1, 1);
 
-    application.importDays(Map.of(day, BigDecimal.TEN)).await();
+    application.importDays(Map.of(day, BigDecimal.TEN));
 
-    assertThat(rates.closing(day).await()).isEqualTo(BigDecimal.TEN);
-    await().atMost(Duration.ofMinutes(1)).until(() -> rates.present().await(), BigDecimal.ONE::equals);
+    assertThat(rates.closing(day)).isEqualTo(BigDecimal.TEN);
+    await().atMost(Duration.ofMinutes(1)).until(rates::present, BigDecimal.ONE::equals);
   }
 }

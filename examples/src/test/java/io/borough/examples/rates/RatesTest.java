@@ -20,11 +20,11 @@ import io.vertx.core.Vertx;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.LocalDate;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.junit.jupiter.api.Test;
 
 @NodeTest
@@ -42,7 +42,7 @@ class RatesTest {
   }
 
   private static int poller(Rates rates) {
-    return await().atMost(Duration.ofMinutes(1)).until(() -> rates.present().await(), rate -> rate != null).intValue();
+    return await().atMost(Duration.ofMinutes(1)).until(rates::present, rate -> rate != null).intValue();
   }
 
   @Test
@@ -53,7 +53,7 @@ class RatesTest {
     cluster.node(first).crash();
 
     await().atMost(Duration.ofMinutes(1)).until(() -> poller(rates) != first);
-    assertThatThrownBy(() -> rates.quote(1, BigDecimal.TEN).await()).isInstanceOfSatisfying(HandlerException.class,
+    assertThatThrownBy(() -> rates.quote(1, BigDecimal.TEN)).isInstanceOfSatisfying(HandlerException.class,
         refusal -> assertThat(refusal.reason()).isEqualTo(Fences.STALE_TOKEN));
   }
 
@@ -65,32 +65,33 @@ class RatesTest {
 
     clock.advance(Duration.ofDays(3), Duration.ofDays(1));
 
-    assertThat(rates.closing(today).await()).isNotNull();
-    assertThat(rates.closing(today.plusDays(1)).await()).isNotNull();
-    assertThat(rates.closing(today.plusDays(4)).await()).isNull();
+    assertThat(rates.closing(today)).isNotNull();
+    assertThat(rates.closing(today.plusDays(1))).isNotNull();
+    assertThat(rates.closing(today.plusDays(4))).isNull();
   }
 
   @Test
   void aCancelledImportStoresNothing(Borough borough) {
     LocalDate day = LocalDate.of(2019, 1, 1);
 
-    Future<?> cancelled = APPLICATIONS.get(0).importDays(Map.of(day, BigDecimal.ONE), Future.succeededFuture());
-
-    assertThatThrownBy(cancelled::await).hasMessageContaining("cancelled");
-    assertThat(borough.service(Rates.class, "rates/USD").closing(day).await()).isNull();
+    assertThatThrownBy(() -> APPLICATIONS.get(0).importDays(Map.of(day, BigDecimal.ONE), Future.succeededFuture()))
+        .hasMessageContaining("cancelled");
+    assertThat(borough.service(Rates.class, "rates/USD").closing(day)).isNull();
   }
 
   @Test
   void importsOfThreeNodesDoNotMix(Borough borough) {
     LocalDate first = LocalDate.of(2020, 1, 1);
     List<LocalDate> days = first.datesUntil(first.plusDays(20)).toList();
-    List<Future<?>> imports = new ArrayList<>();
-    APPLICATIONS.forEach((index, application) -> imports.add(application.importDays(
-        days.stream().collect(Collectors.toMap(day -> day, day -> BigDecimal.valueOf(index))))));
-    Future.all(imports).await();
+    List<Integer> imported = APPLICATIONS.keySet().stream().gather(Gatherers.mapConcurrent(3, index -> {
+      APPLICATIONS.get(index)
+          .importDays(days.stream().collect(Collectors.toMap(day -> day, day -> BigDecimal.valueOf(index))));
+      return index;
+    })).toList();
+    assertThat(imported).hasSize(3);
 
     Rates rates = borough.service(Rates.class, "rates/USD");
-    assertThat(days.stream().map(day -> rates.closing(day).await()).distinct()).hasSize(1).doesNotContainNull();
-    assertThatThrownBy(() -> rates.correct(1, first, BigDecimal.TEN).await()).isInstanceOf(HandlerException.class);
+    assertThat(days.stream().map(rates::closing).distinct()).hasSize(1).doesNotContainNull();
+    assertThatThrownBy(() -> rates.correct(1, first, BigDecimal.TEN)).isInstanceOf(HandlerException.class);
   }
 }

@@ -2,7 +2,6 @@ package io.borough.examples.report;
 
 import io.borough.Borough;
 import io.borough.ChangeOptions;
-import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
 import io.borough.web.BoroughWeb;
 import io.borough.web.FeedResponses;
@@ -32,7 +31,7 @@ final class Reports {
   static Future<?> deploy(Borough node, IntFunction<String> slowWork) {
     node.tasks(Author.class, task -> attempt(node.service(Report.class, task.partition()), slowWork),
         new TaskOptions().setTimeoutMs(3_600_000).setMaxAttempts(20));
-    return node.deployService("report/*", Report.class, ReportActor::new, new ActorOptions());
+    return node.deployService("report/*", Report.class, ReportActor::new);
   }
   // end
 

@@ -67,8 +67,8 @@ class RoomTest {
       TestClock clock) {
     List<Message> heard = new CopyOnWriteArrayList<>();
     // snippet: room-reader
-    Room room = borough.service(Room.class, "room/hall");
-    Subscription<Message> news = borough.follow(0L, room::news, Message::number);
+    Subscription<Message> news = borough.follow(0L,
+        after -> borough.call(Room.class, "room/hall", room -> room.news(after)), Message::number);
     news.handler(heard::add);
     // end
 
@@ -92,7 +92,7 @@ class RoomTest {
   private static void say(BoroughCluster cluster, int from, int to) {
     for (int i = from; i < to; i++) {
       for (String user : List.of("ada", "bob")) {
-        cluster.as(user).service(Room.class, "room/hall").say(new Draft(Integer.toString(i), null)).await();
+        cluster.as(user).service(Room.class, "room/hall").say(new Draft(Integer.toString(i), null));
       }
     }
   }

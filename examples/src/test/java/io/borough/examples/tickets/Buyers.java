@@ -53,7 +53,7 @@ final class Buyers {
     this.client = client;
     random = new Random(seed);
     context = vertx.getOrCreateContext();
-    ALL.forEach(buyer -> await(wallet(buyer).deposit(depositOf(buyer))));
+    ALL.forEach(buyer -> wallet(buyer).deposit(depositOf(buyer)));
   }
 
   void begin() {
@@ -77,7 +77,7 @@ final class Buyers {
     System.out.println(expected.size() + " orders; the longest has taken " + longestMs.getAndSet(0) + " ms");
     // A count is no snapshot, and can miss a step that passes between shards. A finished order begins no further step.
     expected.forEach((seat, ticket) -> Awaitility.await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(2))
-        .untilAsserted(() -> assertThat(await(order(seat).ticket())).isEqualTo(ticket)));
+        .untilAsserted(() -> assertThat(order(seat).ticket()).isEqualTo(ticket)));
     Awaitility.await().atMost(Duration.ofMinutes(2))
         .untilAsserted(() -> assertThat(await(client.admin().pending("*")).rows()).isEmpty());
   }
@@ -98,9 +98,9 @@ final class Buyers {
     assertThat(sold).as("tickets with points").anyMatch(ticket -> storedPoints(ticket) > 0);
     for (String buyer : ALL) {
       List<Ticket> own = sold.stream().filter(ticket -> ticket.buyer().equals(buyer)).toList();
-      assertThat(await(wallet(buyer).balance())).as("the balance of %s", buyer)
+      assertThat(wallet(buyer).balance()).as("the balance of %s", buyer)
           .isEqualTo(depositOf(buyer) - own.stream().mapToLong(Ticket::cents).sum());
-      assertThat(await(wallet(buyer).points())).as("the points of %s", buyer)
+      assertThat(wallet(buyer).points()).as("the points of %s", buyer)
           .isEqualTo(SecondShop.WELCOME_POINTS + own.stream().mapToLong(this::storedPoints).sum());
     }
   }
@@ -118,9 +118,11 @@ final class Buyers {
     Duration delay = Duration.ofSeconds(random.nextInt(3));
     expected.put(seat,
         new Ticket(buyer, seat, cents, !pays ? Status.LAPSED : buyer.equals(POOR) ? Status.CANCELLED : Status.PAID));
-    return order(seat).hold(buyer, seat, cents, pays ? Duration.ofDays(1) : delay).compose(holding -> {
+    Duration time = pays ? Duration.ofDays(1) : delay;
+    String name = "order/" + seat;
+    return client.run(Order.class, name, patient(), order -> order.hold(buyer, seat, cents, time)).compose(holding -> {
       held.add(seat);
-      return pays ? order(seat).pay(delay) : Future.succeededFuture();
+      return pays ? client.run(Order.class, name, patient(), order -> order.pay(delay)) : Future.succeededFuture();
     });
   }
 
@@ -130,7 +132,8 @@ final class Buyers {
       return Future.succeededFuture();
     }
     long seat = held.get(random.nextInt(held.size()));
-    return order(seat).admit().map(valid -> !valid ? null : expected.compute(seat, (same, was) -> {
+    Future<Boolean> admitted = client.call(Order.class, "order/" + seat, patient(), Order::admit);
+    return admitted.map(valid -> !valid ? null : expected.compute(seat, (same, was) -> {
       assertThat(was.status()).as("the admitted seat %d", seat).isEqualTo(Status.PAID);
       return new Ticket(was.buyer(), seat, was.cents(), Status.USED);
     }));
@@ -148,11 +151,15 @@ final class Buyers {
     return buyer.equals(POOR) ? 1 : DEPOSIT;
   }
 
+  private static RequestOptions patient() {
+    return new RequestOptions().setTimeoutMs(PATIENCE_MS);
+  }
+
   private Order order(long seat) {
-    return client.service(Order.class, "order/" + seat, new RequestOptions().setTimeoutMs(PATIENCE_MS));
+    return client.service(Order.class, "order/" + seat, patient());
   }
 
   private Wallet wallet(String buyer) {
-    return client.service(Wallet.class, "wallet/" + buyer, new RequestOptions().setTimeoutMs(PATIENCE_MS));
+    return client.service(Wallet.class, "wallet/" + buyer, patient());
   }
 }

@@ -49,55 +49,54 @@ public record FirstShop(Payments payments) implements Shop {
 
   /** The purchase of one seat. */
   public interface Order {
-    Future<Void> hold(String buyer, long seat, long price, Duration time);
+    void hold(String buyer, long seat, long price, Duration time);
 
-    Future<Void> lapse();
+    void lapse();
 
-    Future<Void> pay(Duration delay);
+    void pay(Duration delay);
 
-    Future<Void> debited();
+    void debited();
 
     @Internal
-    Future<Void> noFunds();
+    void noFunds();
 
     /** Uses the ticket, and returns whether it was valid. */
-    Future<Boolean> admit();
+    boolean admit();
 
     @Shared
-    Future<Ticket> ticket();
+    Ticket ticket();
   }
 
   /** A buyer's money. */
   public interface Wallet {
-    Future<Void> deposit(long sum);
+    void deposit(long sum);
 
-    Future<Void> debit(Debit request);
+    void debit(Debit request);
 
     @Shared
-    Future<Long> balance();
+    long balance();
 
     /** Returns what was paid for a seat, or null. */
     @Shared
-    Future<Long> paidFor(long seat);
+    Long paidFor(long seat);
   }
 
   static class OrderActor extends ServiceActor implements Order {
     final Value<Ticket> ticket = declareValue("ticket", Ticket.class, null);
 
     @Override
-    public Future<Void> hold(String buyer, long seat, long price, Duration time) {
+    public void hold(String buyer, long seat, long price, Duration time) {
       ticket.set(new Ticket(buyer, seat, price, Status.HELD));
       turn().setTimer("hold", time, Order.class, order -> order.lapse());
-      return Future.succeededFuture();
     }
 
     @Override
-    public Future<Void> lapse() {
-      return become(Status.LAPSED);
+    public void lapse() {
+      become(Status.LAPSED);
     }
 
     @Override
-    public Future<Void> pay(Duration delay) {
+    public void pay(Duration delay) {
       Ticket held = ticket.get();
       if (held.status() != Status.HELD) {
         throw new HandlerException(409, "NOT_HELD", "the ticket is " + held.status());
@@ -105,38 +104,44 @@ public record FirstShop(Payments payments) implements Shop {
       Debit request = new Debit(held.seat(), held.cents());
       turn().cancelTimer("hold").sendAfter(delay, Wallet.class, "wallet/" + held.buyer(), to -> to.debit(request))
           .onRefusal(Order.class, Order::noFunds);
-      return become(Status.PAYING);
+      become(Status.PAYING);
     }
 
     @Override
-    public Future<Void> debited() {
+    public void debited() {
       turn().startTask("payment", "payout", Payload.of(Long.toString(ticket.get().cents())));
-      return Future.succeededFuture();
     }
 
     @Override
-    public Future<Void> noFunds() {
-      return become(Status.CANCELLED);
+    public void noFunds() {
+      become(Status.CANCELLED);
     }
 
     @Override
     protected Future<Void> taskEnded(TaskResult result) {
-      return result.succeeded() ? become(Status.PAID) : Future.failedFuture(result.failure());
-    }
-
-    @Override
-    public Future<Boolean> admit() {
-      return ticket.get().status() == Status.PAID ? become(Status.USED).map(true) : Future.succeededFuture(false);
-    }
-
-    @Override
-    public Future<Ticket> ticket() {
-      return Future.succeededFuture(ticket.get());
-    }
-
-    private Future<Void> become(Status status) {
-      ticket.update(was -> new Ticket(was.buyer(), was.seat(), was.cents(), status));
+      if (!result.succeeded()) {
+        return Future.failedFuture(result.failure());
+      }
+      become(Status.PAID);
       return Future.succeededFuture();
+    }
+
+    @Override
+    public boolean admit() {
+      boolean isValid = ticket.get().status() == Status.PAID;
+      if (isValid) {
+        become(Status.USED);
+      }
+      return isValid;
+    }
+
+    @Override
+    public Ticket ticket() {
+      return ticket.get();
+    }
+
+    private void become(Status status) {
+      ticket.update(was -> new Ticket(was.buyer(), was.seat(), was.cents(), status));
     }
   }
 
@@ -145,29 +150,28 @@ public record FirstShop(Payments payments) implements Shop {
     private final Table<Long, Long> seats = declareTable("seats", Long.class, Long.class);
 
     @Override
-    public Future<Void> deposit(long sum) {
+    public void deposit(long sum) {
       balance.update(was -> was + sum);
-      return Future.succeededFuture();
     }
 
     @Override
-    public Future<Void> debit(Debit request) {
+    public void debit(Debit request) {
       if (balance.get() < request.amount()) {
         throw new HandlerException(402, "NO_FUNDS", "the balance is " + balance.get());
       }
       seats.put(request.seat(), request.amount());
       turn().send(Order.class, turn().sender(), Order::debited);
-      return deposit(-request.amount());
+      deposit(-request.amount());
     }
 
     @Override
-    public Future<Long> balance() {
-      return Future.succeededFuture(balance.get());
+    public long balance() {
+      return balance.get();
     }
 
     @Override
-    public Future<Long> paidFor(long seat) {
-      return seats.get(seat);
+    public Long paidFor(long seat) {
+      return seats.get(seat).await();
     }
   }
 }

@@ -57,14 +57,13 @@ public record RevertedShop(Payments payments) implements Shop {
     // end
 
     @Override
-    public Future<Void> reward(long earned) {
+    public void reward(long earned) {
       points.update(was -> was + earned);
-      return Future.succeededFuture();
     }
 
     @Override
-    public Future<Long> points() {
-      return Future.succeededFuture(points.get());
+    public long points() {
+      return points.get();
     }
   }
 }

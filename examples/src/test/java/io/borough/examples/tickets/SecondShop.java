@@ -49,22 +49,22 @@ public record SecondShop(Payments payments) implements Shop {
   /** The purchase of one seat. */
   public interface Order {
     @MethodName("lapse")
-    Future<Void> expire();
+    void expire();
     // end
 
-    Future<Void> hold(String buyer, long seat, long price, Duration time);
+    void hold(String buyer, long seat, long price, Duration time);
 
-    Future<Void> pay(Duration delay);
+    void pay(Duration delay);
 
-    Future<Void> debited();
+    void debited();
 
     @Internal
-    Future<Void> noFunds();
+    void noFunds();
 
-    Future<Boolean> admit();
+    boolean admit();
 
     @Shared
-    Future<Ticket> ticket();
+    Ticket ticket();
   }
 
   /** What a wallet stores. */
@@ -72,29 +72,28 @@ public record SecondShop(Payments payments) implements Shop {
 
   /** A buyer's money and points. */
   public interface Wallet extends FirstShop.Wallet {
-    Future<Void> reward(long earned);
+    void reward(long earned);
 
     @Shared
-    Future<Long> points();
+    long points();
   }
 
   static final class OrderActor extends ServiceActor implements Order {
     private final Value<Ticket> ticket = declareValue("ticket", Ticket.class, null);
 
     @Override
-    public Future<Void> hold(String buyer, long seat, long price, Duration time) {
+    public void hold(String buyer, long seat, long price, Duration time) {
       ticket.set(new Ticket(buyer, seat, price, Status.HELD, 0));
       turn().setTimer("hold", time, Order.class, Order::expire);
-      return Future.succeededFuture();
     }
 
     @Override
-    public Future<Void> expire() {
-      return become(Status.LAPSED);
+    public void expire() {
+      become(Status.LAPSED);
     }
 
     @Override
-    public Future<Void> pay(Duration delay) {
+    public void pay(Duration delay) {
       Ticket held = ticket.get();
       if (held.status() != Status.HELD) {
         throw new HandlerException(409, "NOT_HELD", "the ticket is " + held.status());
@@ -102,41 +101,47 @@ public record SecondShop(Payments payments) implements Shop {
       Debit request = new Debit(held.seat(), held.priceCents());
       turn().cancelTimer("hold").sendAfter(delay, Wallet.class, "wallet/" + held.buyer(), to -> to.debit(request))
           .onRefusal(Order.class, Order::noFunds);
-      return become(Status.PAYING);
+      become(Status.PAYING);
     }
 
     @Override
-    public Future<Void> debited() {
+    public void debited() {
       Ticket paid = ticket.update(
           was -> new Ticket(was.buyer(), was.seat(), was.priceCents(), was.status(), was.priceCents() / 100));
       turn().send(Wallet.class, turn().sender(), wallet -> wallet.reward(paid.points()));
       turn().startTask("payment", "payOrganizer", Payload.of(Long.toString(paid.priceCents())));
-      return Future.succeededFuture();
     }
 
     @Override
-    public Future<Void> noFunds() {
-      return become(Status.CANCELLED);
+    public void noFunds() {
+      become(Status.CANCELLED);
     }
 
     @Override
     protected Future<Void> taskEnded(TaskResult result) {
-      return result.succeeded() ? become(Status.PAID) : Future.failedFuture(result.failure());
-    }
-
-    @Override
-    public Future<Boolean> admit() {
-      return ticket.get().status() == Status.PAID ? become(Status.USED).map(true) : Future.succeededFuture(false);
-    }
-
-    @Override
-    public Future<Ticket> ticket() {
-      return Future.succeededFuture(ticket.get());
-    }
-
-    private Future<Void> become(Status status) {
-      ticket.update(was -> new Ticket(was.buyer(), was.seat(), was.priceCents(), status, was.points()));
+      if (!result.succeeded()) {
+        return Future.failedFuture(result.failure());
+      }
+      become(Status.PAID);
       return Future.succeededFuture();
+    }
+
+    @Override
+    public boolean admit() {
+      boolean isValid = ticket.get().status() == Status.PAID;
+      if (isValid) {
+        become(Status.USED);
+      }
+      return isValid;
+    }
+
+    @Override
+    public Ticket ticket() {
+      return ticket.get();
+    }
+
+    private void become(Status status) {
+      ticket.update(was -> new Ticket(was.buyer(), was.seat(), was.priceCents(), status, was.points()));
     }
   }
 
@@ -152,40 +157,38 @@ public record SecondShop(Payments payments) implements Shop {
     // end
 
     @Override
-    public Future<Void> deposit(long sum) {
+    public void deposit(long sum) {
       balance.update(was -> new Funds(was.cents() + sum, was.points()));
-      return Future.succeededFuture();
     }
 
     @Override
-    public Future<Void> debit(Debit request) {
+    public void debit(Debit request) {
       if (balance.get().cents() < request.amount()) {
         throw new HandlerException(402, "NO_FUNDS", "the balance is " + balance.get().cents());
       }
       seats.put(request.seat(), request.amount());
       turn().send(Order.class, turn().sender(), Order::debited);
-      return deposit(-request.amount());
+      deposit(-request.amount());
     }
 
     @Override
-    public Future<Void> reward(long earned) {
+    public void reward(long earned) {
       balance.update(was -> new Funds(was.cents(), was.points() + earned));
-      return Future.succeededFuture();
     }
 
     @Override
-    public Future<Long> balance() {
-      return Future.succeededFuture(balance.get().cents());
+    public long balance() {
+      return balance.get().cents();
     }
 
     @Override
-    public Future<Long> points() {
-      return Future.succeededFuture(balance.get().points());
+    public long points() {
+      return balance.get().points();
     }
 
     @Override
-    public Future<Long> paidFor(long seat) {
-      return seats.get(seat);
+    public Long paidFor(long seat) {
+      return seats.get(seat).await();
     }
   }
 }

@@ -66,8 +66,8 @@ class ShopChangesTest {
     await(first.deploy(borough));
     order = borough.service(Order.class, "order/1");
     wallet = borough.service(Wallet.class, "wallet/ada");
-    await(wallet.deposit(2_000));
-    await(order.hold("ada", 7, 500, HOUR));
+    wallet.deposit(2_000);
+    order.hold("ada", 7, 500, HOUR);
   }
 
   @Test
@@ -76,7 +76,7 @@ class ShopChangesTest {
     assertRefused(renamed, "order/*", "the value ticket", "priceCents", "@JsonProperty(\"cents\")");
 
     roll(renamed.prepend("long priceCents", "@JsonProperty(\"cents\")"));
-    await(order.pay(Duration.ZERO));
+    order.pay(Duration.ZERO);
     assertPaidInFull();
   }
 
@@ -85,16 +85,16 @@ class ShopChangesTest {
     ShopSource renamed = FIRST.replace("lapse(", "expire(");
     assertRefused(renamed, "order/1", "@MethodName(\"lapse\")");
 
-    roll(renamed.prepend("Future<Void> expire();", "@MethodName(\"lapse\")"));
+    roll(renamed.prepend("void expire();", "@MethodName(\"lapse\")"));
     cluster.clock().advance(HOUR);
-    assertThat(await(order.ticket()).status()).isEqualTo(Status.LAPSED);
+    assertThat(order.ticket().status()).isEqualTo(Status.LAPSED);
   }
 
   @Test
   void aRenamedTaskIsRefusedUnlessItKeepsItsStoredName() {
     cluster.roll(first::deploy); // the cluster remembers only the tasks that a node has at its start
     bankIsDown = true;
-    await(order.pay(Duration.ZERO));
+    order.pay(Duration.ZERO);
     Awaitility.await().atMost(Futures.PATIENCE)
         .until(() -> await(cluster.borough().admin().pending("order/*")).count("payout") == 1);
     ShopSource renamed = FIRST.replace("\"payout\"", "\"payOrganizer\"");
@@ -107,17 +107,17 @@ class ShopChangesTest {
 
   @Test
   void aMessagesRenamedMethodIsRefusedUnlessItKeepsItsStoredName() {
-    await(order.pay(HOUR));
+    order.pay(HOUR);
     ShopSource renamed = FIRST.replace("debit(", "withdraw(");
     assertRefused(renamed, "wallet/*", "@MethodName(\"debit\")");
 
-    roll(renamed.prepend("Future<Void> withdraw(Debit request);", "@MethodName(\"debit\")"));
+    roll(renamed.prepend("void withdraw(Debit request);", "@MethodName(\"debit\")"));
     assertPaidInFull();
   }
 
   @Test
   void aRenamedFieldOfAWaitingMessageIsRefusedUnlessItKeepsItsStoredName() {
-    await(order.pay(HOUR));
+    order.pay(HOUR);
     ShopSource renamed = FIRST.replace("amount", "total");
     assertRefused(renamed, "the method debit", "total", "@JsonProperty(\"amount\")");
 
@@ -135,14 +135,14 @@ class ShopChangesTest {
     assertThat(myTickets()).as("the view after the refusal").containsExactly("LAPSED");
 
     roll(removed.prepend("CANCELLED }", "@JsonAlias(\"LAPSED\")"));
-    assertThat(await(order.ticket()).status()).isEqualTo(Status.CANCELLED);
+    assertThat(order.ticket().status()).isEqualTo(Status.CANCELLED);
     awaitViewVersion(2);
     assertThat(myTickets()).containsExactly("CANCELLED");
   }
 
   @Test
   void anotherTypeOfKeyIsRefusedUnlessAMigrationMovesTheRows() {
-    await(order.pay(Duration.ZERO));
+    order.pay(Duration.ZERO);
     cluster.awaitDrained();
     ShopSource changed = FIRST.replace("Table<Long,", "Table<Double,").replace("\"seats\", Long", "\"seats\", Double")
         .replace("seats.put(", "seats.put((double) ").replace("seats.get(", "seats.get((double) ");
@@ -170,7 +170,7 @@ class ShopChangesTest {
     assertThat(myTickets()).containsExactly("HELD!");
 
     cluster.roll(first::deploy);
-    await(order.pay(Duration.ZERO));
+    order.pay(Duration.ZERO);
     Awaitility.await().atMost(Futures.PATIENCE)
         .untilAsserted(() -> assertThat(status()).contains("UNKEPT_VIEW", "my-tickets"));
 
@@ -189,16 +189,17 @@ class ShopChangesTest {
   void olderCodeLeavesANewFieldAloneWithAVersion(Borough borough) {
     holdAndGoBack(versioned(WITH_ROW));
 
-    Order impatient = borough.service(Order.class, "order/1", new RequestOptions().setTimeoutMs(1_000));
+    RequestOptions impatient = new RequestOptions().setTimeoutMs(1_000);
     Awaitility.await().atMost(Futures.PATIENCE) // a stall ends a call with a timeout
-        .untilAsserted(() -> assertThat(Futures.failureCode(impatient.pay(HOUR))).isEqualTo(ErrorCode.NO_HANDLER));
+        .untilAsserted(() -> assertThat(Futures.failureCode(
+            borough.run(Order.class, "order/1", impatient, held -> held.pay(HOUR)))).isEqualTo(ErrorCode.NO_HANDLER));
 
     assertThat(storedTicket()).contains("HELD", "\"row\":12");
   }
 
   private void holdAndGoBack(ShopSource withRow) {
     roll(withRow);
-    await(order.hold("ada", 7, 500, HOUR));
+    order.hold("ada", 7, 500, HOUR);
     cluster.roll(first::deploy);
     assertThat(storedTicket()).contains("\"row\":12");
   }
@@ -225,9 +226,9 @@ class ShopChangesTest {
   private void assertPaidInFull() {
     cluster.clock().advance(HOUR);
     cluster.awaitDrained();
-    assertThat(await(order.ticket())).isEqualTo(new Ticket("ada", 7, 500, Status.PAID));
-    assertThat(await(wallet.balance())).isEqualTo(1_500);
-    assertThat(await(wallet.paidFor(7))).isEqualTo(500);
+    assertThat(order.ticket()).isEqualTo(new Ticket("ada", 7, 500, Status.PAID));
+    assertThat(wallet.balance()).isEqualTo(1_500);
+    assertThat(wallet.paidFor(7)).isEqualTo(500);
     assertThat(payouts.values()).containsExactly(500L);
     assertThat(myTickets()).containsExactly("PAID");
   }

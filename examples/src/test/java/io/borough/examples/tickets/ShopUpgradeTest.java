@@ -14,6 +14,7 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs the code that the guide to changing an application shows. */
@@ -33,13 +34,14 @@ class ShopUpgradeTest {
   void aHoldAndABalanceSurviveTheUpgrade(Borough borough, BoroughCluster cluster, TestClock clock) {
     Order order = borough.service(Order.class, "order/1");
     Wallet wallet = borough.service(Wallet.class, "wallet/ada");
-    Future.all(order.hold("ada", 7, 500, Duration.ofHours(1)), wallet.deposit(2_000)).await();
+    order.hold("ada", 7, 500, Duration.ofHours(1));
+    wallet.deposit(2_000);
 
     cluster.roll(new SecondShop(BANK)::deploy);
     clock.advance(Duration.ofHours(1));
 
-    assertThat(order.ticket().await().status()).isEqualTo(Status.LAPSED);
-    assertThat(wallet.balance().await()).isEqualTo(2_000);
+    assertThat(order.ticket().status()).isEqualTo(Status.LAPSED);
+    assertThat(wallet.balance()).isEqualTo(2_000);
   }
   // end
 
@@ -47,13 +49,14 @@ class ShopUpgradeTest {
   void theWayBackKeepsWalletsOfBothVersions(Borough borough, BoroughCluster cluster) {
     Wallet busy = borough.service(Wallet.class, "wallet/ada");
     Wallet idle = borough.service(Wallet.class, "wallet/bob");
-    Future.all(busy.deposit(2_000), idle.deposit(300)).await();
+    busy.deposit(2_000);
+    idle.deposit(300);
     cluster.roll(new SecondShop(BANK)::deploy);
-    busy.reward(5).await();
+    busy.reward(5);
 
     cluster.roll(new RevertedShop(BANK)::deploy);
 
-    assertThat(Future.all(busy.balance(), busy.points()).await().<Long>list()).containsExactly(2_000L, 105L);
-    assertThat(Future.all(idle.balance(), idle.points()).await().<Long>list()).containsExactly(300L, 100L);
+    assertThat(List.of(busy.balance(), busy.points())).containsExactly(2_000L, 105L);
+    assertThat(List.of(idle.balance(), idle.points())).containsExactly(300L, 100L);
   }
 }

@@ -1,13 +1,11 @@
 package io.borough.examples.typescript;
 
-import io.borough.Page;
 import io.borough.ServiceActor;
 import io.borough.Subscribers;
 import io.borough.Table;
 import io.borough.TableDeclaration;
 import io.borough.Value;
 import io.borough.error.HandlerException;
-import io.vertx.core.Future;
 import io.vertx.core.streams.ReadStream;
 
 /** A board in its partition. */
@@ -20,18 +18,18 @@ public final class BoardActor extends ServiceActor implements Board {
   private final Subscribers<Note> readers = new Subscribers<>();
 
   @Override
-  public Future<Note> pin(String text) {
+  public Note pin(String text) {
     if (text.isBlank()) {
       throw new HandlerException(400, "BLANK", "a note needs a text");
     }
     Note note = new Note(last.update(number -> number + 1), text);
     notes.put(note.number(), note);
     turn().onCommit(revision -> readers.publish(note));
-    return Future.succeededFuture(note);
+    return note;
   }
 
   @Override
-  public Future<ReadStream<Note>> notes(long after) {
-    return notes.from(after + 1).page(PAGE).map(Page::values).map(missed -> readers.add(missed, PAGE));
+  public ReadStream<Note> notes(long after) {
+    return readers.add(notes.from(after + 1).page(PAGE).await().values(), PAGE);
   }
 }

@@ -12,7 +12,6 @@ import io.borough.testing.Seeds;
 import io.borough.verticles.kit.browser.Browser;
 import io.borough.verticles.kit.browser.NeedsBrowser;
 import io.borough.web.BoroughWeb;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Cookie;
@@ -50,7 +49,7 @@ class BrowserGuideTest {
 
   @BeforeAll
   static void start(Borough borough) throws IOException {
-    await(borough.deployService("board/*", Board.class, BoardActor::new, new DeploymentOptions()));
+    await(borough.deployService("board/*", Board.class, BoardActor::new));
     vertx = Vertx.vertx();
     router = Router.router(vertx);
     String page = blocks("html").get(0);

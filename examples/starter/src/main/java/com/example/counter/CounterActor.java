@@ -4,7 +4,6 @@ import io.borough.Borough;
 import io.borough.ServiceActor;
 import io.borough.Value;
 import io.borough.error.HandlerException;
-import io.borough.options.ActorOptions;
 import io.vertx.core.Future;
 
 /** One counter. It runs on the node that leads its partition, one turn at a time. */
@@ -13,7 +12,7 @@ public final class CounterActor extends ServiceActor implements Counter {
 
   /** Deploys the counters. Every node does that, in production and in tests. */
   static Future<String> deploy(Borough node) {
-    return node.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions());
+    return node.deployService("counter/*", Counter.class, CounterActor::new);
   }
 
   @Override

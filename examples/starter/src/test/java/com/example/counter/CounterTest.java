@@ -74,7 +74,7 @@ class CounterTest {
     Counter anonymous = borough.service(Counter.class, "counter/votes");
 
     assertEquals("BAD_AMOUNT", assertThrows(HandlerException.class, () -> anonymous.add(1_001)).reason());
-    assertEquals(1_001, cluster.as("ada").call(Counter.class, "counter/votes", votes -> votes.add(1_001)).await());
+    assertEquals(1_001, cluster.as("ada").service(Counter.class, "counter/votes").add(1_001));
   }
 
   @Test
