@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 
 /**
  * Is {@code borough node} for a test's main class, which registers tasks before the node starts. It also runs on the
@@ -40,10 +40,16 @@ public final class PreparedNode {
   public static void runDeploying(Function<Borough, Future<?>> deployments, String... arguments) {
     Console console = new Console(System.in, System.out, System.err, System.getenv(), false);
     System.setOut(System.err);
-    NodeFlags flags = new NodeFlags();
-    Callable<Integer> command = () -> new NodeProcess(Borough.create(flags.toOptions(console)),
-        List.of(new NodeProcess.Deployment("the application", node -> deployments.apply(node).map(""))), console).run();
-    CommandLine line = new CommandLine(CommandSpec.wrapWithoutInspection(command)).addMixin("node", flags);
+    CommandLine line = new CommandLine(new Callable<Integer>() {
+      @Mixin // only a declared mixin is told its command, which the flags need
+      private NodeFlags flags;
+
+      @Override
+      public Integer call() throws Exception {
+        var application = new NodeProcess.Deployment("the application", node -> deployments.apply(node).map(""));
+        return new NodeProcess(Borough.create(flags.toOptions(console)), List.of(application), console).run();
+      }
+    });
     System.exit(BoroughCommand.execute(console, line, Arrays.copyOfRange(arguments, 1, arguments.length)));
   }
 }
