@@ -24,7 +24,6 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.streams.ReadStream;
-import io.vertx.core.streams.WriteStream;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -710,7 +709,7 @@ public interface Borough extends AutoCloseable {
    * @param <T> the items
    * @return an open stream
    */
-  default <S, T> WriteStream<T> sink(Class<S> service, String partition, BiConsumer<S, List<T>> call) {
+  default <S, T> ItemSink<T> sink(Class<S> service, String partition, BiConsumer<S, List<T>> call) {
     return sink(service, partition, new RequestOptions().setTimeoutMs(30_000), call);
   }
 
@@ -719,7 +718,7 @@ public interface Borough extends AutoCloseable {
    * list, so no turn waits for the stream's source.
    *
    * <pre>{@code
-   * lines.pipeTo(borough.sink(Log.class, "log/door", Log::append));
+   * borough.sink(Log.class, "log/door", Log::append).writeAll(lines).await();
    * }</pre>
    *
    * <p>Items take effect in the order of their writes and once, also across a fail-over and a split. A write completes
@@ -742,7 +741,7 @@ public interface Borough extends AutoCloseable {
    *     method is {@link Shared} or {@link Internal} or returns a stream, and for options with a request id or of a
    *     read; {@code NAME_INVALID}; {@code NOT_STARTED} or {@code STOPPED} unless this node runs
    */
-  <S, T> WriteStream<T> sink(Class<S> service, String partition, RequestOptions options, BiConsumer<S, List<T>> call);
+  <S, T> ItemSink<T> sink(Class<S> service, String partition, RequestOptions options, BiConsumer<S, List<T>> call);
 
   /**
    * Opens an exchange, as {@link #exchange(String, Class, Class, RequestOptions)} does, with a timeout of 30 seconds.

@@ -16,7 +16,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
-import io.vertx.core.streams.WriteStream;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A handler that writes for its partition takes its channel from {@link Request#channel}. Such a channel counts
  * against its node's memory, and is full sooner when that runs short.
  *
- * <p>A writer keeps to the reader's pace by awaiting each write, or by {@link #writeQueueFull} and
- * {@link #drainHandler}, as a pipe does. The queue is full with 256 items, or with 1 MiB of buffers or strings. A
- * writer that goes on regardless fails the channel with {@code OVERLOADED} when 16,384 further items or 64 MiB wait.
+ * <p>A writer keeps to the reader's pace by {@link #writeAll(Iterable)}, by awaiting each write, or by
+ * {@link #writeQueueFull} and {@link #drainHandler}, as a pipe does. The queue is full with 256 items, or with 1 MiB of
+ * buffers or strings. A writer that goes on regardless fails the channel with {@code OVERLOADED} when 16,384 further
+ * items or 64 MiB wait.
  *
  * <p>A channel that has failed takes no further item, so the reader never gets a stream with a hole. When the reader
  * gives up, the open writes, all later ones and the end fail, and the exception handler is called.
@@ -46,10 +46,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the items, which the reader gets as they are, unless they are buffers
  */
-public final class Channel<T> implements WriteStream<T> {
+public final class Channel<T> implements ItemSink<T> {
   private static final WriteQueue.Limits LIMITS = new WriteQueue.Limits(256, 16_384, 64 << 20, true,
-      "the channel has ended", (items, bytes) -> items + " items wait for the channel's reader: await each write, or"
-          + " stop writing while writeQueueFull() is true");
+      "the channel has ended", (items, bytes) -> items + " items wait for the channel's reader: pass them to"
+          + " writeAll(items), or stop writing while writeQueueFull() is true");
 
   private final Promise<Void> outcome = Promise.promise(); // succeeds when the reader has taken all items
 
@@ -214,7 +214,7 @@ public final class Channel<T> implements WriteStream<T> {
   }
 
   /** Pipes a stream into this channel, and passes a failure of either to the other. */
-  Future<Void> writeAll(ItemStream<T> source) {
+  Future<Void> pipeFrom(ItemStream<T> source) {
     SourceClaim claim = SourceClaim.open(source);
     Future<Void> piped = claim.pipe(source, this, outcome.future()).onFailure(this::fail);
     Future<Void> both = Future.all(piped, outcome.future()).mapEmpty(); // a pipe notices a failure only when it writes

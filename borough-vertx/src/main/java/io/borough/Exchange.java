@@ -3,7 +3,6 @@ package io.borough;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
-import io.vertx.core.streams.WriteStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * Exchange<Line, Ack> log = borough.exchange("log/door", Line.class, Ack.class);
  * log.handler(ack -> System.out.println(ack));
- * Future<Void> done = log.writeAll(lines);
+ * log.writeAll(lines).await();
  * }</pre>
  *
  * <p>The handler answers by {@link Request#answerBatches} or {@link Request#answerEach}.
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param <A> the answers
  * @see Borough#exchange(String, Class, Class, io.borough.options.RequestOptions)
  */
-public interface Exchange<I, A> extends WriteStream<I>, ItemStream<A> {
+public interface Exchange<I, A> extends ItemSink<I>, ItemStream<A> {
   /**
    * The place of one request in its exchange. An item has the same number in every request that carries it.
    *

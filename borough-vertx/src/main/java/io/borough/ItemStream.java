@@ -1,6 +1,8 @@
 package io.borough;
 
+import io.borough.impl.flow.BlockingReader;
 import io.borough.impl.flow.ForeignStream;
+import io.borough.impl.flow.IteratedStream;
 import io.borough.impl.flow.PipeDestination;
 import io.borough.impl.flow.PublisherStream;
 import io.borough.impl.flow.StreamPublisher;
@@ -53,6 +55,36 @@ public interface ItemStream<T> extends ReadStream<T> {
   }
 
   /**
+   * Returns the items of an iterable as a stream, which takes them only as fast as it is read.
+   *
+   * <p>The iterator is made when the first item is wanted, and runs on a virtual thread of its own. So it may block or
+   * await, but has no Vert.x context, and must not use an actor's state or fields. It must not change an item that it
+   * has returned, except a buffer. An {@code ArrayList}, a {@code HashSet} and the like are copied at once.
+   *
+   * <p>What the iterator throws fails the stream after the items before it, and so does a null item. When the reader
+   * gives up, or the verticle that has made the stream is undeployed, the iterator is interrupted. However the stream
+   * ends, the iterator and the iterable are closed if they are {@link AutoCloseable}.
+   *
+   * @param items any number of them
+   * @param <T> the items
+   * @return a stream on the current context
+   */
+  static <T> ItemStream<T> of(Iterable<? extends T> items) {
+    return IteratedStream.over(Objects.requireNonNull(items, "items"));
+  }
+
+  /**
+   * Returns the items of a stream of the JDK, as {@link #of(Iterable)} does.
+   *
+   * @param items runs sequentially, and is closed however the result ends: do not close it yourself
+   * @param <T> the items
+   * @return a stream on the current context
+   */
+  static <T> ItemStream<T> of(Stream<? extends T> items) {
+    return IteratedStream.over(Objects.requireNonNull(items, "items"));
+  }
+
+  /**
    * Gives the stream up, without calling a handler. That drops the items that were not read, frees a scan, and informs
    * the writer. Closing a stream that has ended or was closed is no error.
    *
@@ -73,11 +105,12 @@ public interface ItemStream<T> extends ReadStream<T> {
 
   /**
    * Returns the items for a thread that may block. Closing the result closes this stream, so use try-with-resources
-   * unless you read to the end.
+   * unless you read to the end. The result throws this stream's failure after the items before it, and {@code
+   * STREAM_RESET} if this stream is closed before its end.
    */
   @Override
   default Stream<T> blockingStream() {
-    return ReadStream.super.blockingStream().onClose(this::close);
+    return new BlockingReader<>(this).open();
   }
 
   /**
@@ -91,7 +124,7 @@ public interface ItemStream<T> extends ReadStream<T> {
       return exchange.writeAll(this);
     }
     if (destination instanceof Channel<T> channel) {
-      return channel.writeAll(this);
+      return channel.pipeFrom(this);
     }
     return ReadStream.super.pipeTo(new PipeDestination<>(destination));
   }

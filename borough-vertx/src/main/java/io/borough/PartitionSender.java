@@ -3,7 +3,6 @@ package io.borough;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageProducer;
-import io.vertx.core.streams.WriteStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the bodies, of any type that an exposed address takes
  */
-public interface PartitionSender<T extends @Nullable Object> extends MessageProducer<T>, WriteStream<T> {
+public interface PartitionSender<T extends @Nullable Object> extends MessageProducer<T>, ItemSink<T> {
   /**
    * Sets the headers of later writes, such as {@code action}. A send timeout other than Vert.x's default becomes the
    * deadline of each of them, from when it leaves the queue.

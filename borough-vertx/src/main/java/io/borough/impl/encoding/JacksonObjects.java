@@ -35,7 +35,6 @@ import io.borough.impl.codec.sealed.Unions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.Writer;
 import java.lang.reflect.Type;
@@ -49,7 +48,7 @@ import java.util.stream.IntStream;
 
 /**
  * Objects as JSON text, by the mapper of {@link JsonMappers}. Nodes of two versions of an application read each other's
- * objects: a field that the reader does not know is skipped. Every method refuses by {@link IllegalArgumentException}.
+ * objects: a field that the reader does not know is skipped. The methods refuse by {@link IllegalArgumentException}.
  *
  * <p>Needs jackson-databind, and so is used only where that is on the class path.
  */
@@ -155,13 +154,31 @@ final class JacksonObjects {
    *
    * @param type as which the receiver reads it
    * @param arguments null unless the object is one of these. Its maps without an order are then sorted by their keys
+   * @throws io.borough.error.RejectedException {@code PAYLOAD_TOO_LARGE}, as {@link BodyBytes} says
    */
-  static byte[] toSent(Object value, Type type, SentArguments arguments) {
+  static byte[] toBody(Object value, Type type, SentArguments arguments) {
     Writers writers = WRITERS.get(type);
     Declared declared = new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass()));
+    BodyBytes text = new BodyBytes();
     try {
-      byte[] text = arguments != null ? sorted(writers.sorting, declared, arguments) : null;
-      return text != null ? text : writers.plain.writeValueAsBytes(declared);
+      byte[] sorted = arguments != null ? sorted(writers.sorting, declared, arguments) : null;
+      if (sorted != null) {
+        return sorted;
+      }
+      writers.plain.writeValue(text, declared);
+      return text.bytes();
+    } catch (IOException | StackOverflowError e) {
+      text.requireRoom();
+      throw refused(e);
+    }
+  }
+
+  /** Writes an item or a stored value as {@link #toBody} writes a result. Its caller has a limit of its own. */
+  static byte[] toSent(Object value, Type type) {
+    Writers writers = WRITERS.get(type);
+    try {
+      return writers.plain.writeValueAsBytes(
+          new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass())));
     } catch (IOException | StackOverflowError e) {
       throw refused(e);
     }
@@ -196,13 +213,14 @@ final class JacksonObjects {
 
   /** Returns null if that fails, as it does for keys without an order. Any other failure recurs without sorting. */
   private static byte[] sorted(ObjectWriter writer, Declared value, SentArguments arguments) {
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    BodyBytes text = new BodyBytes();
     try (JsonGenerator json = new WholeMaps(writer.createGenerator(text), arguments)) {
       writer.writeValue(json, value);
     } catch (IOException e) {
+      text.requireRoom();
       return null;
     }
-    return text.toByteArray();
+    return text.bytes();
   }
 
   /** Reads a stored value, with the few checks of {@link StrictScalars#forStored}. */

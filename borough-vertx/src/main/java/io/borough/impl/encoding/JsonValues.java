@@ -35,7 +35,7 @@ public final class JsonValues {
    * @throws IllegalArgumentException when the object has no JSON form that can be read again
    */
   public static JsonText toText(Object value, Type type) {
-    byte[] json = write(value, type, null);
+    byte[] json = write(value, type, null, true);
     return Arrays.equals(json, NULL) ? null : join(List.of(json));
   }
 
@@ -59,7 +59,7 @@ public final class JsonValues {
     }
     byte[][] all = new byte[values.length][];
     SentArguments arguments = new SentArguments(values, types);
-    Arrays.setAll(all, i -> write(values[i], types[i], arguments));
+    Arrays.setAll(all, i -> write(values[i], types[i], arguments, true));
     return join(List.of(all)).madeOf(arguments);
   }
 
@@ -84,15 +84,15 @@ public final class JsonValues {
     return Buffer.buffer("[" + String.join(",", Arrays.copyOf(all, count)) + "]");
   }
 
-  private static byte[] write(Object value, Type type, SentArguments arguments) {
+  private static byte[] write(Object value, Type type, SentArguments arguments, boolean isBody) {
     if (value == null) {
       return NULL;
     }
     requireDatabind(type);
     if (OwnJson.isUsedFor(type)) {
-      return write(DataObjects.toJson(value, type), Object.class, arguments);
+      return write(DataObjects.toJson(value, type), Object.class, arguments, isBody);
     }
-    byte[] json = JacksonObjects.toSent(value, type, arguments);
+    byte[] json = isBody ? JacksonObjects.toBody(value, type, arguments) : JacksonObjects.toSent(value, type);
     if (JacksonObjects.isUntyped(type)) {
       ExactValues.requireParts(value, false);
     } else if (arguments != null) {
@@ -196,7 +196,7 @@ public final class JsonValues {
    * @throws IllegalArgumentException when the object has no JSON form that can be read again
    */
   public static Buffer toLine(Object value, Type type) {
-    byte[] line = write(value, type, null);
+    byte[] line = write(value, type, null, false);
     for (int i = 0; i < line.length; i++) {
       if (line[i] == '\n') { // between two tokens, where an application writes raw JSON: within text it is escaped
         line[i] = ' ';

@@ -133,7 +133,7 @@ public final class StateCodecs {
   /** Returns a codec that writes values as their declared type, which decides on the type ids of elements. */
   public static <T> Codec<T> generic(Class<?> reference, Type type) {
     GENERIC.get(reference).computeIfAbsent(type, StateCodecs::check);
-    return new StateJson<>(type, value -> Buffer.buffer(JacksonObjects.toSent(value, type, null)));
+    return new StateJson<>(type, value -> Buffer.buffer(JacksonObjects.toSent(value, type)));
   }
 
   /** Continues a sentence about a type that {@link JsonValues#requireKept} has refused. */

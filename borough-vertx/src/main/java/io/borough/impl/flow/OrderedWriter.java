@@ -1,5 +1,6 @@
 package io.borough.impl.flow;
 
+import io.borough.ItemSink;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
@@ -11,7 +12,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.streams.WriteStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +29,7 @@ import java.util.List;
  * @param <T> the items
  * @param <E> the form in which an item waits
  */
-public final class OrderedWriter<T, E> implements WriteStream<T> {
+public final class OrderedWriter<T, E> implements ItemSink<T> {
   /** The queue is full with so many items, unless the writer has set another number. */
   private static final int FULL_ITEMS = 4_000;
   /** A writer that ignores a full queue is refused beyond this. */
@@ -80,7 +80,8 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
     this.failed = new FinalEvent<>(context);
     this.queue = new WriteQueue<>(new WriteQueue.Limits(FULL_ITEMS, Integer.MAX_VALUE, MAX_QUEUED_BYTES + 1L, false,
         name + " was written to after its end", (items, bytes) -> name + " holds " + bytes + " bytes that have not"
-            + " taken effect: wait for its drainHandler while writeQueueFull() is true"), lender);
+            + " taken effect: pass the items to writeAll(items), or stop writing while writeQueueFull() is true"),
+        lender);
   }
 
   @Override
@@ -223,7 +224,7 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
   }
 
   @Override
-  public WriteStream<T> setWriteQueueMaxSize(int maxItems) {
+  public ItemSink<T> setWriteQueueMaxSize(int maxItems) {
     if (maxItems < 1) {
       throw Failures.received(
           ErrorCode.INVALID_ARGUMENT.failure("the queue of " + name + " holds 1 item or more, and not " + maxItems));
@@ -233,14 +234,14 @@ public final class OrderedWriter<T, E> implements WriteStream<T> {
   }
 
   @Override
-  public WriteStream<T> drainHandler(Handler<Void> handler) {
+  public ItemSink<T> drainHandler(Handler<Void> handler) {
     queue.setDrainHandler(handler);
     CallerContext.runLater(context, this::drain);
     return this;
   }
 
   @Override
-  public WriteStream<T> exceptionHandler(Handler<Throwable> handler) {
+  public ItemSink<T> exceptionHandler(Handler<Throwable> handler) {
     failed.setHandler(handler);
     return this;
   }

@@ -19,6 +19,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.streams.ReadStream;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * The base of every read stream that keeps its own demand. It holds the handlers and the demand, and delivers elements
@@ -53,6 +54,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   private volatile boolean published;
   private volatile boolean hadElement;
   private volatile boolean busy; // the reader has paused after an element, and has not asked for more
+  private volatile BlockingReader<T> blocking; // or null
   private boolean delivering; // this and the following fields belong to the context
   private boolean changed; // during the present delivery
   private boolean exhausted; // only the end is left
@@ -322,6 +324,9 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     if (!done) {
       done = true;
       aborted(Failures.of(cause));
+      if (blocking != null) {
+        blocking.end(cause);
+      }
     }
   }
 
@@ -359,6 +364,11 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
 
   protected final boolean hasHandler() {
     return handler != null;
+  }
+
+  /** Returns whether the reader is a {@link #blockingStream} that no thread has begun to read. */
+  protected final boolean awaitsBlockingReader() {
+    return blocking != null && !blocking.hasBegun();
   }
 
   protected final boolean hadHandler() {
@@ -459,6 +469,9 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
 
   @Override
   public Future<Void> close() {
+    if (blocking != null) {
+      blocking.closed();
+    }
     Promise<Void> finished = Promise.promise();
     boolean accepted = run(() -> {
       try {
@@ -473,6 +486,12 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   @Override
   public void release(Throwable cause) {
     close();
+  }
+
+  @Override
+  public Stream<T> blockingStream() {
+    blocking = new BlockingReader<>(this);
+    return blocking.open();
   }
 
   @Override

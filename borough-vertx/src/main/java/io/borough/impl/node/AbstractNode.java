@@ -8,6 +8,7 @@ import io.borough.Exchange;
 import io.borough.ExposedAddress;
 import io.borough.Interceptor;
 import io.borough.Invocation;
+import io.borough.ItemSink;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.PartitionSender;
@@ -49,7 +50,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.streams.ReadStream;
-import io.vertx.core.streams.WriteStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -183,7 +183,7 @@ public abstract class AbstractNode implements Borough, HandlerTraffic.Host {
   }
 
   @Override
-  public final <S, T> WriteStream<T> sink(Class<S> service, String partition, RequestOptions options,
+  public final <S, T> ItemSink<T> sink(Class<S> service, String partition, RequestOptions options,
       BiConsumer<S, List<T>> function) {
     checkCallFromTurn(partition, options);
     BatchCall call = BatchRecorder.record(service, function);

@@ -1,5 +1,6 @@
 package io.borough.impl.client.bus;
 
+import io.borough.ItemSink;
 import io.borough.PartitionSender;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
@@ -12,7 +13,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;
-import io.vertx.core.streams.WriteStream;
 import java.util.List;
 
 /**
@@ -114,19 +114,19 @@ final class OrderedSender<T> implements PartitionSender<T> {
   }
 
   @Override
-  public WriteStream<T> setWriteQueueMaxSize(int maxItems) {
+  public ItemSink<T> setWriteQueueMaxSize(int maxItems) {
     writer.setWriteQueueMaxSize(maxItems);
     return this;
   }
 
   @Override
-  public WriteStream<T> drainHandler(Handler<Void> handler) {
+  public ItemSink<T> drainHandler(Handler<Void> handler) {
     writer.drainHandler(handler);
     return this;
   }
 
   @Override
-  public WriteStream<T> exceptionHandler(Handler<Throwable> handler) {
+  public ItemSink<T> exceptionHandler(Handler<Throwable> handler) {
     writer.exceptionHandler(handler);
     return this;
   }

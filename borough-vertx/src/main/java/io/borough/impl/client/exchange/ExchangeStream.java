@@ -244,8 +244,10 @@ final class ExchangeStream<I, A> extends PullStream<A, Exchange<I, A>> implement
     return hasRoom() && (items.size() > 0 || items.hasEnded());
   }
 
+  /** A thread that awaits its writes before it reads its blocking stream would wait for ever. */
   private boolean lacksReader() {
-    return !answers.isEmpty() && !hasHandler() && demand() > 0;
+    return !answers.isEmpty()
+        && (!hasHandler() && demand() > 0 || awaitsBlockingReader() && !hasRoom() && items.size() > 0);
   }
 
   private void checkLater() {
@@ -262,7 +264,8 @@ final class ExchangeStream<I, A> extends PullStream<A, Exchange<I, A>> implement
     long limitMs = target.timeoutMs() + CHECK_MS; // the wait has begun between two checks
     if (unreadMs >= limitMs) {
       finish(Failures.received(ErrorCode.INVALID_ARGUMENT.failure("nobody has read the answers of " + name() + " for "
-          + target.timeoutMs() + " ms: set its handler, even if that ignores them")));
+          + target.timeoutMs() + " ms: set its handler, even if that ignores them, or read its blockingStream()"
+          + " before you await the writes")));
     } else if (silentMs >= limitMs) {
       finish(timeout());
     } else if (attempt != null && silentMs > 0) {

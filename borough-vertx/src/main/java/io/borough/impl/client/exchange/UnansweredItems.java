@@ -17,7 +17,7 @@ final class UnansweredItems extends WriteQueue<Buffer> {
 
   private static final Limits LIMITS = new Limits(FULL_ITEMS, 16_384, 64 << 20, true,
       "the exchange was written to after its end", (items, bytes) -> items + " items of the exchange wait for their"
-          + " answers: await each write, or stop writing while writeQueueFull() is true");
+          + " answers: pass them to writeAll(items), or stop writing while writeQueueFull() is true");
   private static final int CHUNK_BYTES = 16_384; // short lines share a frame
 
   private long answered;

@@ -9,6 +9,7 @@ import io.borough.Exchange;
 import io.borough.ExposedAddress;
 import io.borough.Interceptor;
 import io.borough.Invocation;
+import io.borough.ItemSink;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.PartitionActor;
@@ -36,7 +37,6 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
-import io.vertx.core.streams.WriteStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -221,7 +221,7 @@ final class FakeNode implements Borough {
   }
 
   @Override
-  public <S, T> WriteStream<T> sink(Class<S> service, String partition, RequestOptions options,
+  public <S, T> ItemSink<T> sink(Class<S> service, String partition, RequestOptions options,
       BiConsumer<S, List<T>> call) {
     throw new UnsupportedOperationException();
   }
