@@ -3,6 +3,7 @@ package io.borough.impl.encoding;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.RejectedException;
 import io.borough.impl.codec.BusTypes;
 import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.error.Failures;
@@ -130,6 +131,9 @@ public final class BodyCodec {
       }
       return tree;
     } catch (RuntimeException e) { // also whatever a user's codec throws
+      if (e instanceof RejectedException refusal && refusal.code() == ErrorCode.PAYLOAD_TOO_LARGE) {
+        throw refusal;
+      }
       throw ErrorCode.INVALID_ARGUMENT.failure(body.getClass().getName() + " as body: " + Failures.messageOf(e), e);
     }
   }

@@ -91,7 +91,10 @@ public final class BlockingReader<T> extends Spliterators.AbstractSpliterator<T>
   @Override
   public boolean tryAdvance(Consumer<? super T> action) {
     begun = true;
-    nextEvent().await();
+    Future<Void> event = nextEvent();
+    if (!event.succeeded()) {
+      event.await();
+    }
     T item;
     synchronized (this) {
       item = waiting.poll();

@@ -15,10 +15,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +37,7 @@ public final class IteratedStream<T> extends QueuedStream<T, T> implements FedSt
       HashSet.class, LinkedHashSet.class, TreeSet.class, HashMap.class, LinkedHashMap.class, TreeMap.class);
 
   private final IteratingThread<T> thread;
+  private final Queue<T> arrived = new ArrayDeque<>(0);
   private volatile boolean paused; // since the last request
   private int lastRequest;
   private int expected; // the items of the last request that have not arrived
@@ -51,21 +52,20 @@ public final class IteratedStream<T> extends QueuedStream<T, T> implements FedSt
   public static <T> ItemStream<T> over(Iterable<? extends T> given) {
     Iterable<? extends T> items = given instanceof Collection<? extends T> all
         && COPIED.contains(all.getClass().getNestHost()) ? new ArrayList<>(all) : given;
-    return new IteratedStream<T>(Vertx.currentContext(), taker -> iterate(items, taker), items);
+    return new IteratedStream<T>(Vertx.currentContext(), (taker, closer) -> {
+      Iterator<? extends T> iterator = items.iterator();
+      if (iterator instanceof AutoCloseable own && own != items) {
+        closer.accept(own);
+      }
+      while (iterator.hasNext()) {
+        taker.accept(iterator.next());
+      }
+    }, items);
   }
 
   /** Returns a stream on the current context. The stream's own iterator would hold all that a {@code flatMap} gives. */
   public static <T> ItemStream<T> over(Stream<? extends T> items) {
-    return new IteratedStream<T>(Vertx.currentContext(), taker -> items.sequential().forEach(taker), items);
-  }
-
-  private static <T> void iterate(Iterable<? extends T> items, Consumer<T> taker) throws Exception {
-    Iterator<? extends T> iterator = items.iterator();
-    try (AutoCloseable _ = iterator instanceof AutoCloseable own && own != items ? own : null) {
-      while (iterator.hasNext()) {
-        taker.accept(iterator.next());
-      }
-    }
+    return new IteratedStream<T>(Vertx.currentContext(), (taker, _) -> items.sequential().forEach(taker), items);
   }
 
   /** Has the context take what the thread has left for it. Returns false when the context takes no more tasks. */
@@ -75,9 +75,10 @@ public final class IteratedStream<T> extends QueuedStream<T, T> implements FedSt
 
   private void receive() {
     IteratingThread.Batch<T> batch = thread.take();
-    for (T item : batch.items()) {
+    arrived.addAll(batch.items());
+    while (!arrived.isEmpty()) { // while a handler awaits, a later task continues this loop
       expected--;
-      add(item);
+      add(arrived.remove());
     }
     if (batch.isLast()) {
       end(batch.failure());

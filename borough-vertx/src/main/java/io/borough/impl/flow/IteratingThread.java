@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -42,9 +43,15 @@ final class IteratingThread<T> implements Closeable {
   private boolean finished;
   private Throwable failure; // of the iterator, or why it is given up; otherwise null
 
-  /** Gives all items to a consumer, which blocks or throws to hold them up or to stop them. */
+  /** The application's items. */
   interface Source<T> {
-    void forEach(Consumer<T> taker) throws Exception;
+    /**
+     * Gives all items to the taker.
+     *
+     * @param taker blocks to hold the items up, and throws to stop them
+     * @param closer takes an iterator that must be closed afterwards
+     */
+    void forEach(Consumer<T> taker, Consumer<AutoCloseable> closer);
   }
 
   /** The items since the last batch. The last batch has the failure, if there is one. */
@@ -118,8 +125,9 @@ final class IteratingThread<T> implements Closeable {
 
   private void run() {
     Throwable thrown = null;
-    try (AutoCloseable _ = resource) {
-      iterate();
+    AtomicReference<AutoCloseable> iterator = new AtomicReference<>(() -> { });
+    try (AutoCloseable _ = resource; AutoCloseable _ = () -> iterator.get().close()) {
+      iterate(iterator::set);
     } catch (Throwable e) { // whatever the application's code throws
       thrown = e;
     }
@@ -133,13 +141,13 @@ final class IteratingThread<T> implements Closeable {
     wakeStream();
   }
 
-  private void iterate() throws Exception {
+  private void iterate(Consumer<AutoCloseable> closer) {
     if (verticle != null && !Contexts.isClosed(verticle)) {
       Contexts.addCloseHook(verticle, this);
     }
     try {
       enterIterator();
-      source.forEach(this::give);
+      source.forEach(this::give, closer);
     } finally {
       leaveIterator();
       if (verticle != null) {

@@ -56,7 +56,7 @@ public record ServiceOperation(Method method, StoredMethod stored, boolean share
     try {
       request = Payload.of(stored.write(values, arguments, skipped));
     } catch (RejectedException e) {
-      throw e;
+      throw e.code() == ErrorCode.PAYLOAD_TOO_LARGE ? Failures.received(e) : e;
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
           "the arguments of " + method.getName() + " have no JSON form: " + Failures.messageOf(e), e));
