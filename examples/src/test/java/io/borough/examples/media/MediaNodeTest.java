@@ -14,7 +14,6 @@ import io.borough.testing.SmokeTest;
 import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.net.FreePorts;
 import io.vertx.core.DeploymentOptions;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -73,11 +72,10 @@ class MediaNodeTest {
     Borough borough = Borough.shared(vertx);
     // snippet: logbook-call
     Exchange<Line, Ack> log = borough.exchange("log/door", Line.class, Ack.class);
-    Future<List<Ack>> acks = log.collect(Collectors.toList());
-    log.write(new Line(1, "opened"));
-    log.end(new Line(2, "closed"));
+    log.writeAll(List.of(new Line(1, "opened"), new Line(2, "closed"))); // any Iterable or Stream; does not block
+    List<Ack> acks = log.blockingStream().toList(); // throws if the exchange fails
     // end
-    assertThat(await(acks)).containsExactly(new Ack(1), new Ack(2));
+    assertThat(acks).containsExactly(new Ack(1), new Ack(2));
   }
 
   @Test

@@ -171,6 +171,7 @@ final class StreamCases {
     return List.of(
         of("ForeignStream", ending, () -> new ForeignStream<>(numbers.get())),
         of("PublisherStream", ending, () -> ItemStream.of(numbers.get().toPublisher())),
+        of("IteratedStream", ending, () -> ItemStream.of(new ForeignStream<>(numbers.get()).blockingStream())),
         of("JsonLines$Reader", ending,
             () -> JsonLines.read(ListStream.ofNumbers(COUNT, "\n", failure), Integer.class, "numbers")),
         of("FollowingStream", ending, () -> node.borough().<Integer, Integer>follow(null,

@@ -34,6 +34,11 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import io.vertx.ext.web.Router;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +48,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -60,7 +66,7 @@ class ServiceStreamsTest {
     void append(List<Line> batch);
 
     @Shared
-    Future<ReadStream<Row<Long, Line>>> since(long number);
+    ReadStream<Row<Long, Line>> since(long number);
   }
 
   static class LogActor extends ServiceActor implements Log {
@@ -73,14 +79,16 @@ class ServiceStreamsTest {
     }
 
     @Override
-    public Future<ReadStream<Row<Long, Line>>> since(long number) {
-      return Future.succeededFuture(lines.after(number).scan());
+    public ReadStream<Row<Long, Line>> since(long number) {
+      return lines.after(number).scan();
     }
   }
   // end
 
   interface Forms extends Log {
     void sign(List<String> texts);
+
+    ItemStream<Line> archived(String day);
 
     @Shared
     Flow.Publisher<Line> published();
@@ -96,11 +104,24 @@ class ServiceStreamsTest {
     void endlessLater();
   }
 
+  interface Archive {
+    Iterable<Line> linesOf(String day);
+  }
+
   static final class FormsActor extends LogActor implements Forms {
+    private final Archive archive = day -> () -> List.of(new Line(day), new Line("closed")).iterator();
+
     @Override
     public void sign(List<String> texts) {
       append(texts.stream().map(text -> new Line(text + turn().principal().name())).toList());
     }
+
+    // snippet: service-streams-iterable
+    @Override
+    public ItemStream<Line> archived(String day) {
+      return ItemStream.of(archive.linesOf(day)); // any Iterable or Stream
+    }
+    // end
 
     @Override
     public Flow.Publisher<Line> published() {
@@ -141,7 +162,7 @@ class ServiceStreamsTest {
 
   @Deploy
   static Future<?> deploy(Borough node) {
-    return Future.all(node.deployService("log/*", Log.class, LogActor::new, new ActorOptions()),
+    return Future.all(node.deployService("log/*", Log.class, LogActor::new),
         node.deployService("forms/*", Forms.class, FormsActor::new, new ActorOptions()),
         node.deployService("worker/*", Forms.class, FormsActor::new,
             new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
@@ -157,14 +178,20 @@ class ServiceStreamsTest {
 
   @Test
   @SmokeTest
-  void linesFlowIntoALogAndOutOfIt(Borough borough) {
-    ReadStream<Line> source = new ListStream<>(lines(50), null);
+  void linesFlowIntoALogAndOutOfIt(Borough borough, @TempDir Path folder) throws IOException {
+    Path file = Files.write(folder.resolve("door.log"), List.of("opened", "closed"));
+    StringWriter printed = new StringWriter();
+    PrintWriter out = new PrintWriter(printed);
     // snippet: service-streams-calls
-    Future<Long> counted = source.pipeTo(borough.sink(Log.class, "log/door", Log::append))
-        .compose(stored -> borough.service(Log.class, "log/door").since(0))
-        .compose(rows -> rows.collect(Collectors.counting()));
+    borough.sink(Log.class, "log/door", Log::append).writeAll(Files.lines(file).map(Line::new)).await();
+
+    try (var rows = borough.service(Log.class, "log/door").since(0).blockingStream()) {
+      rows.forEach(row -> out.println(row.key() + " " + row.value().text()));
+    }
     // end
-    assertThat(await(counted)).isEqualTo(50);
+    assertThat(printed.toString().lines()).containsExactly("1 opened", "2 closed");
+    assertThat(borough.service(Forms.class, "forms/door").archived("Monday").blockingStream().toList())
+        .containsExactly(new Line("Monday"), new Line("closed"));
   }
 
   @ParameterizedTest
@@ -214,7 +241,7 @@ class ServiceStreamsTest {
     await(http.request(HttpMethod.GET, server.actualPort(), "127.0.0.1", "/").compose(HttpClientRequest::send));
     await(await(made.future()).end("by "));
     await(Future.all(http.close(), server.close()));
-    assertThat(all(await(cluster.borough().service(Forms.class, "forms/signed").since(0))))
+    assertThat(all(cluster.borough().service(Forms.class, "forms/signed").since(0)))
         .map(row -> row.value().text()).containsExactly("by ada", "by bob");
   }
 }
