@@ -126,9 +126,14 @@ final class ValueComparison {
       compare(entry.getValue(), other.getValue());
     } else if (isJson(written) && isJson(read)) { // whose numbers have no classes to keep
       expect(treeOf(written).equals(treeOf(read)), "is read with another value" + COMPUTED);
-    } else {
+    } else if (!isLazy(written) || !(read instanceof List<?>)) {
       compareObjects(written, read);
     }
+  }
+
+  /** Such an iterable has nothing but its items, and may give them only once or compute them anew. */
+  private static boolean isLazy(Object value) {
+    return value instanceof Iterable<?> && !isJson(value);
   }
 
   private static boolean isJson(Object value) {

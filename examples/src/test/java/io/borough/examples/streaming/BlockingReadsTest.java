@@ -25,6 +25,7 @@ import io.vertx.core.streams.WriteStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -45,7 +46,7 @@ class BlockingReadsTest {
   interface Texts {
     Iterable<String> repeat(long count);
 
-    Report report();
+    Report report(long count);
 
     void take(Iterable<String> texts);
 
@@ -59,8 +60,8 @@ class BlockingReadsTest {
     }
 
     @Override
-    public Report report() {
-      return new Report(texts(Long.MAX_VALUE));
+    public Report report(long count) {
+      return new Report(texts(count));
     }
 
     @Override
@@ -89,7 +90,7 @@ class BlockingReadsTest {
   }
 
   private static Iterable<String> texts(long count) {
-    return () -> Stream.generate(() -> KIB).limit(count).iterator();
+    return Stream.generate(() -> KIB).limit(count)::iterator;
   }
 
   private <T> Future<T> onThread(Callable<T> code) {
@@ -153,9 +154,10 @@ class BlockingReadsTest {
   void aDeclaredIterableIsAnArrayAndAnEndlessOneIsRefusedAsALargeOneIs(Borough borough) {
     Texts texts = borough.service(Texts.class, "texts");
     assertThat(texts.repeat(3)).containsExactly(KIB, KIB, KIB);
+    assertThat(texts.report(1).lines()).containsExactly(KIB);
     ErrorCode tooLarge = failure(onThread(() -> texts.repeat(5_000))).code();
-    for (Callable<?> endless : List.<Callable<?>>of(() -> texts.repeat(Long.MAX_VALUE), texts::report)) {
-      assertThat(failure(onThread(endless))).hasMessageContaining("ItemStream.of(items)")
+    for (LongFunction<?> method : List.<LongFunction<?>>of(texts::repeat, texts::report)) {
+      assertThat(failure(onThread(() -> method.apply(Long.MAX_VALUE)))).hasMessageContaining("ItemStream.of(items)")
           .matches(refusal -> refusal.code() == tooLarge, "has the code " + tooLarge);
     }
     assertThat(failure(borough.run(Texts.class, "texts", called -> called.take(texts(Long.MAX_VALUE)))))
