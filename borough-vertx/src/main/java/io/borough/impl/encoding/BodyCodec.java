@@ -55,6 +55,9 @@ public final class BodyCodec {
    */
   public record Encoded(byte kind, String typeName, Buffer bytes) {}
 
+  /** Stands for a result whose JSON was given up, so that its call fails where that of any large reply does. */
+  public record TooLarge(RejectedException refusal) {}
+
   private BodyCodec() {}
 
   /**
@@ -109,6 +112,9 @@ public final class BodyCodec {
       }
       if (body instanceof JsonText json && (json.isObject() || json.isArray())) {
         return new Encoded(json.isObject() ? KIND_JSON_OBJECT : KIND_JSON_ARRAY, "", json.bytes());
+      }
+      if (body instanceof TooLarge large) {
+        throw large.refusal();
       }
       if (isPlainRecord(body)) {
         JsonText json = JsonValues.toText(body);

@@ -3,7 +3,8 @@ package io.borough.impl.service;
 import io.borough.ItemStream;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
-import io.borough.impl.encoding.JsonText;
+import io.borough.error.RejectedException;
+import io.borough.impl.encoding.BodyCodec;
 import io.borough.impl.encoding.JsonValues;
 import io.borough.impl.error.Failures;
 import io.borough.impl.payload.JsonLines;
@@ -30,9 +31,14 @@ public final class ServiceReplies {
     return reply;
   }
 
-  private static JsonText jsonOf(ServiceOperation operation, Object result) {
+  private static Object jsonOf(ServiceOperation operation, Object result) {
     try {
       return JsonValues.toText(result, operation.result());
+    } catch (RejectedException e) {
+      if (e.code() != ErrorCode.PAYLOAD_TOO_LARGE) {
+        throw e;
+      }
+      return new BodyCodec.TooLarge(e);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "the result of " + operation.method().getName() + " cannot be sent: " + Failures.messageOf(e), e);
