@@ -39,7 +39,7 @@
  *   <dd>{@link Task}, {@link StartedTask}, {@link TaskFailure}, {@link TaskResult}, {@link TaskInfo},
  *       {@link BlockingCall}, {@link BlockingRun}</dd>
  *   <dt>Streams</dt>
- *   <dd>{@link ItemStream}, {@link Channel}, {@link Exchange}</dd>
+ *   <dd>{@link ItemStream}, {@link ItemSink}, {@link Channel}, {@link Exchange}</dd>
  *   <dt>Subscriptions</dt>
  *   <dd>{@link Subscribers}, {@link Subscription}</dd>
  *   <dt>Change feeds</dt>
