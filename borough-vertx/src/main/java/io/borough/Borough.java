@@ -20,7 +20,6 @@ import io.borough.options.Transport;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.streams.ReadStream;
@@ -543,8 +542,9 @@ public interface Borough extends AutoCloseable {
    * Deploys actors for partitions. {@link Vertx#undeploy(String)} undeploys them, with their memory.
    *
    * <p>Each partition has one actor for its turns, on the node that leads its shard; {@code options} say how many
-   * verticles share the actors of a node, and in which threading model. Every node needs the same actors:
-   * one without them refuses the requests to their partitions with {@code NO_HANDLER}.
+   * verticles share the actors of a node, and in which {@linkplain ActorOptions#setThreadingModel threading model}.
+   * Every node needs the same actors: one without them refuses the requests to their partitions with {@code
+   * NO_HANDLER}.
    *
    * @param partitions the partitions' names, as in {@link #turns}
    * @param actor makes an actor for a partition
@@ -562,8 +562,9 @@ public interface Borough extends AutoCloseable {
    * Vert.x has by now, such as records, or an {@code Optional} or a class of {@code java.time}; a result may also be a
    * {@code ReadStream} of such. Static and default methods run where they are called.
    *
-   * <p>The turn of a method without a future ends when the method returns, so that method can wait for something only
-   * with {@link io.vertx.core.ThreadingModel#VIRTUAL_THREAD}. Requests and replies are the same in both forms.
+   * <p>The turn of a method without a future ends when the method returns. A service with such a method runs on virtual
+   * threads, where it may block and await, unless {@link ActorOptions#setThreadingModel} names another model. Requests
+   * and replies are the same in both forms.
    *
    * @param partitions the partitions' names, as in {@link #turns}
    * @param service the interface
@@ -581,14 +582,8 @@ public interface Borough extends AutoCloseable {
     } catch (RejectedException e) {
       return Future.failedFuture(e);
     }
-    ActorOptions chosen = options == null ? null : new ActorOptions(options);
-    if (chosen != null && !chosen.hasThreadingModel() && served.hasPlainResults()) {
-      chosen.setThreadingModel(ThreadingModel.VIRTUAL_THREAD).setClassLoader(options.getClassLoader());
-    } else {
-      chosen = null;
-    }
-    return deployActor(partitions, new ServiceSupplier(() -> actor.get().serving(served), served.methodNames(), service),
-        chosen == null ? options : chosen);
+    return deployActor(partitions,
+        new ServiceSupplier(() -> actor.get().serving(served), served.methodNames(), service), options);
   }
 
   /**

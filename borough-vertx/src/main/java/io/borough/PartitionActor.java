@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * tables} needs no code to load or save it.
  *
  * <p>Thread: each call to an actor has its own duplicate of one context, in any threading model. Reads may overlap,
- * other calls do not. The actors of an instance run one at a time, except with {@link
- * io.borough.options.ActorOptions#setConcurrentWhenBlocked}.
+ * other calls do not. The actors of an instance run one at a time, except after one has {@linkplain
+ * io.borough.options.ActorOptions#setConcurrentWhenBlocked blocked a virtual thread}.
  */
 public abstract class PartitionActor {
   private Declarations declarations; // null until the first declaration or the activation

@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The stream may also be a {@link TableRange#scan scan of a table}, and be declared as an {@link ItemStream} or a
  * {@link java.util.concurrent.Flow.Publisher}. A method takes no stream: {@link Borough#sink} passes one in batches.
  *
- * <p>A method that waits for something returns a {@link Future}, and any other may return a plain value or nothing.
- * Deployed with {@link ThreadingModel#VIRTUAL_THREAD}, a method may also {@link Future#await await} what it needs.
+ * <p>A method returns a plain value, nothing, or a {@link Future}. Unless all methods return futures, the service runs
+ * on virtual threads by default, where a method may block, and {@link Future#await await} what it needs.
  *
  * <p>Each method is a turn, with all that {@link PartitionActor} says of turns, of fields and of threads.
  */
@@ -86,7 +86,7 @@ public abstract class ServiceActor extends PartitionActor {
   }
 
   /**
-   * Returns the threading model in which to deploy an actor by its class alone.
+   * Returns the threading model that an actor gets when it is deployed by its class alone, and its options name none.
    *
    * @param actor the actor's class
    * @return {@code VIRTUAL_THREAD} when a method of its {@link #serviceOf interface} returns no future, because the

@@ -62,6 +62,7 @@ public final class ActorOptions extends DeploymentOptions {
    */
   public ActorOptions(DeploymentOptions other) {
     super(other);
+    setClassLoader(other.getClassLoader()); // Vert.x does not copy it
     if (other instanceof ActorOptions actors) {
       idleMs = actors.idleMs;
       maxActive = actors.maxActive;
@@ -80,7 +81,8 @@ public final class ActorOptions extends DeploymentOptions {
 
   /**
    * Sets where the actors run. Without it, a service with a plain or {@code void} result runs on virtual threads, and
-   * any other actor on an event loop.
+   * any other actor on an event loop. Only these options can name {@code EVENT_LOOP} for such a service, because plain
+   * {@link DeploymentOptions} do not tell it from their default.
    *
    * @param model not null
    * @return this
@@ -255,15 +257,15 @@ public final class ActorOptions extends DeploymentOptions {
     return this;
   }
 
-  /** {@return whether an actor that blocks a virtual thread lets other actors run; false unless it is set} */
+  /** {@return whether an actor that computes on a virtual thread lets other actors run; false unless it is set} */
   public boolean isConcurrentWhenBlocked() {
     return concurrentWhenBlocked;
   }
 
   /**
-   * Sets whether an actor that blocks a virtual thread lets the other actors of its instance run. It then continues
-   * beside them, so <b>what the actors share must be thread-safe</b>, and is interrupted at its turn's timeout.
-   * Otherwise an instance's actors run one at a time, and only an {@code await} lets another one run.
+   * Sets whether the other actors of an instance continue when one has computed for about two seconds on its virtual
+   * thread. Otherwise they wait for it until its turn times out. They always continue when it waits for more than a
+   * moment. In both cases it then runs beside them, so <b>what the actors share must be thread-safe</b>.
    *
    * @param concurrent has no effect with another threading model than {@code VIRTUAL_THREAD}
    * @return this

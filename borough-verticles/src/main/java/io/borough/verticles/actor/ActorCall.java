@@ -6,6 +6,8 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.OpenOperations;
 import io.borough.impl.async.Strands;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.error.Failures;
@@ -258,8 +260,9 @@ final class ActorCall {
     Promise<T> ended = Contexts.promise(context);
     boolean mayBlock = !context.isEventLoopContext(); // then the time within the call counts too
     if (Activation.mayAwait(context)) {
-      CallerContext.runLater(strand, () -> call(strand, call, ended, purpose, untilNanos));
-      shared.deadlines().addLater(context, ended, callMs());
+      Deadline deadline = Deadline.after(shared.ticker(), callMs());
+      Strands.beginCall(strand, deadline, () -> call(strand, call, ended, purpose, untilNanos));
+      shared.deadlines().addLater(context, ended, deadline);
       ended.future().onFailure(cause -> interruptIfAbandoned(strand, cause, purpose));
     } else {
       if (mayBlock) {
@@ -275,12 +278,13 @@ final class ActorCall {
   }
 
   /**
-   * Interrupts an actor that still blocks, in a later task: by then its call has ended. A read whose time has passed
-   * interrupts nothing, because the actor may block for another read that has more time.
+   * Interrupts an actor that still blocks or awaits, in a later task: by then its call has ended. A read whose time has
+   * passed interrupts only its own threads, because the actor may block for another read that has more time.
    */
   private void interruptIfAbandoned(Context strand, Throwable cause, Purpose purpose) {
-    if (shared.requests().isStopped() || cause instanceof CallDeadlines.Passed && purpose != Purpose.READ) {
-      CallerContext.runLater(context, () -> Strands.interrupt(strand));
+    boolean stopped = shared.requests().isStopped();
+    if (stopped || cause instanceof CallDeadlines.Passed) {
+      CallerContext.runLater(context, () -> Strands.abandon(strand, stopped || purpose != Purpose.READ));
     }
   }
 
@@ -490,7 +494,7 @@ final class ActorCall {
     } else {
       shared.metrics().failureLog().warn(LOG, request.trigger() != null, text, request.message().partition(), cause);
     }
-    return ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause);
+    return ErrorCode.TURN_FAILED.failure(OpenOperations.withRemedy(Failures.messageOf(cause)), cause);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.borough.verticles.actor;
 
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Deadline;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
@@ -22,17 +23,17 @@ final class CallDeadlines {
     private static final long serialVersionUID = 1L;
   }
 
-  private final Deadline ring = new Deadline(null, null); // belongs to no call
+  private final Entry ring = new Entry(null, null); // belongs to no call
 
   /** Listens for the end of one call. Linked to its neighbours, so that a call allocates no entry of a collection. */
-  private static final class Deadline implements Handler<AsyncResult<Object>> {
+  private static final class Entry implements Handler<AsyncResult<Object>> {
     private final Vertx vertx;
     private final Promise<?> call;
-    private Deadline before = this;
-    private Deadline after = this;
+    private Entry before = this;
+    private Entry after = this;
     private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
-    Deadline(Vertx vertx, Promise<?> call) {
+    Entry(Vertx vertx, Promise<?> call) {
       this.vertx = vertx;
       this.call = call;
     }
@@ -60,26 +61,26 @@ final class CallDeadlines {
    * Does as {@link #add} for a call that waits in a task before this one. Most calls end within their task, and then
    * set no timer, which would wake an event loop.
    */
-  void addLater(Context context, Promise<?> call, long ms) {
-    Deadline deadline = link(context.owner(), call);
-    CallerContext.runLater(context, () -> deadline.start(ms));
+  void addLater(Context context, Promise<?> call, Deadline deadline) {
+    Entry entry = link(context.owner(), call);
+    CallerContext.runLater(context, () -> entry.start(deadline.remainingMs() + 1)); // it is rounded down
   }
 
   @SuppressWarnings("unchecked") // the deadline does not look at the result
-  private Deadline link(Vertx vertx, Promise<?> call) {
-    Deadline deadline = new Deadline(vertx, call);
-    deadline.before = ring.before;
-    deadline.after = ring;
-    ring.before.after = deadline;
-    ring.before = deadline;
-    ((Promise<Object>) call).future().onComplete(deadline);
-    return deadline;
+  private Entry link(Vertx vertx, Promise<?> call) {
+    Entry entry = new Entry(vertx, call);
+    entry.before = ring.before;
+    entry.after = ring;
+    ring.before.after = entry;
+    ring.before = entry;
+    ((Promise<Object>) call).future().onComplete(entry);
+    return entry;
   }
 
   /** Fails all open calls. */
   void failAll(Throwable cause) {
     List<Promise<?>> open = new ArrayList<>(); // a copy, because the end of one call may end others
-    for (Deadline each = ring.after; each != ring; each = each.after) {
+    for (Entry each = ring.after; each != ring; each = each.after) {
       open.add(each.call);
     }
     open.forEach(call -> call.tryFail(cause));

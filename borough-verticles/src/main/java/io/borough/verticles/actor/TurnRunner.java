@@ -20,7 +20,6 @@ import io.borough.verticles.actor.queue.TakenRequests;
 import io.borough.verticles.actor.queue.TurnRequest;
 import io.borough.verticles.admission.CallScheduler;
 import io.borough.verticles.admission.RequestLimit;
-import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +29,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
 
 /**
  * Keeps the actors of one context, and passes each request to its partition: {@link ActivePartition}.
@@ -40,16 +38,12 @@ import org.slf4j.Logger;
  * <p>Thread: the context, except {@link #take} and {@link #stop}.
  */
 public final class TurnRunner {
-  private static final Logger LOG = EscapingLogger.of(TurnRunner.class);
-  private static final long BLOCKED_MS = 1_000;
-
   private final TurnContext shared;
   private final Function<ShardId, LeaderHint> leaders;
   private final boolean keepsIdle;
   private final Consumer<ActivePartition> onRest = this::rest;
   private final Map<String, ActivePartition> active = new HashMap<>(); // with requests
   private final IdleActors idle; // without requests
-  private volatile boolean watchesWaits; // until the first warning
   private long sweep = -1; // the timer while there are idle actors
 
   /**
@@ -70,7 +64,6 @@ public final class TurnRunner {
     this.leaders = host.leaders();
     this.keepsIdle = keepsIdle;
     this.idle = new IdleActors(metrics.idleMemory(), context);
-    this.watchesWaits = Activation.mayAwait(context) && !options.isConcurrentWhenBlocked();
   }
 
   /** Queues a request, or fails it with an error that says that nothing happened. Any thread. */
@@ -87,25 +80,7 @@ public final class TurnRunner {
   }
 
   private boolean post(Runnable task) {
-    return CallerContext.runLater(shared.context(), watched(task));
-  }
-
-  /** Vert.x reports no blocked virtual thread, so the runner warns when a request has waited for one. */
-  private Runnable watched(Runnable task) {
-    if (!watchesWaits) {
-      return task;
-    }
-    long postedNanos = shared.ticker().nanos();
-    return () -> {
-      long waitedMs = TimeUnit.NANOSECONDS.toMillis(shared.ticker().nanos() - postedNanos);
-      if (waitedMs >= BLOCKED_MS && watchesWaits) {
-        watchesWaits = false;
-        LOG.warn("A request has waited {} ms for the actors of {}, which run one at a time. If they block, and what"
-            + " they share is thread-safe, deploy them with ActorOptions.setConcurrentWhenBlocked(true), or start"
-            + " 'borough node' with --virtual-threads", waitedMs, shared.pattern());
-      }
-      task.run();
-    };
+    return CallerContext.runLater(shared.context(), task);
   }
 
   private void contend(TurnRequest request) {

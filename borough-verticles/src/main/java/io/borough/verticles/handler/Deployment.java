@@ -6,10 +6,12 @@ import io.borough.impl.service.ActorCalls;
 import io.borough.impl.service.ActorCalls.DeclaredState;
 import io.borough.impl.service.ActorCalls.ServedMethod;
 import io.borough.impl.service.DescribedActors;
+import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.service.ServiceSupplier;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.actor.TurnRunner;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -56,6 +58,7 @@ public sealed interface Deployment {
     private volatile Context context;
     private volatile boolean held;
     private volatile ActorSchema schema;
+    private Future<PartitionActor> sample; // guarded by this; null unless it was made and not yet taken
 
     public Actors(String pattern, Supplier<? extends PartitionActor> actor, int instances) {
       this.pattern = pattern;
@@ -71,6 +74,31 @@ public sealed interface Deployment {
     /** Returns the application's supplier. */
     public Supplier<? extends PartitionActor> actor() {
       return actor;
+    }
+
+    /**
+     * Returns whether the actors serve an interface with a method that returns no future. Unless the supplier tells,
+     * this makes the actor by which held actors are checked, and keeps it for {@link #takeSample}.
+     */
+    public synchronized boolean havePlainResults() {
+      if (actor instanceof DescribedActors described) {
+        return described.service() != null && ServiceInterface.of(described.service()).hasPlainResults();
+      } else if (!held) {
+        return false;
+      }
+      sample = takeSample();
+      return sample.map(made -> ActorCalls.methodsOf(made).stream()
+          .anyMatch(method -> method.declaration().getReturnType() != Future.class)).otherwise(false).result();
+    }
+
+    /** Returns an actor that is never activated, or what the supplier has thrown. The future is complete. */
+    public Future<PartitionActor> takeSample() {
+      Future<PartitionActor> made;
+      synchronized (this) {
+        made = sample;
+        sample = null;
+      }
+      return made != null ? made : Future.succeededFuture().map(now -> actor.get());
     }
 
     /** Returns the values and tables of the first actor, or null before there was one. */
@@ -127,7 +155,7 @@ public sealed interface Deployment {
       version = number;
     }
 
-    /** Returns the context of one of the verticles, or null before the first has started. */
+    /** Returns a context like those of the actors, or null before the first verticle has started. */
     public Context context() {
       return context;
     }

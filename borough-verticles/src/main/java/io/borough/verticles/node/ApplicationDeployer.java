@@ -24,6 +24,7 @@ import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,10 +96,12 @@ public final class ApplicationDeployer {
       return refused(ErrorCode.INVALID_ARGUMENT.failure("deployActor: the actor or its options are null"));
     }
     ActorOptions bounds = new ActorOptions(deploymentOptions);
+    // The verticle has its own virtual threads, and must be able to stop when actors have taken all carriers.
+    DeploymentOptions ofVerticles = bounds.getThreadingModel() != ThreadingModel.VIRTUAL_THREAD ? deploymentOptions
+        : new ActorOptions(bounds).setThreadingModel(ThreadingModel.EVENT_LOOP);
     return reserveAndDeploy(() -> registry.addHeldActors(pattern, actor, bounds), reserved -> {
-      Future<String> deployed = deployVerticles(
-          () -> new ActorVerticle(host, registry, reserved, bounds, limit),
-          deploymentOptions);
+      Future<String> deployed =
+          deployVerticles(() -> new ActorVerticle(host, registry, reserved, bounds, limit), ofVerticles);
       return CallerContext.returning(gate.check(reserved, bounds, deployed).compose(accepted -> deployed,
           cause -> deployed.compose(id -> reserved.context().owner().undeploy(id))
               .transform(undeployed -> Future.failedFuture(cause))));
@@ -182,7 +185,8 @@ public final class ApplicationDeployer {
   /** Returns the options with a worker pool for handlers unless they name one: the event bus needs the default one. */
   private static DeploymentOptions withOwnWorkers(DeploymentOptions options) {
     return options.getWorkerPoolName() != null ? options
-        : new DeploymentOptions(options).setWorkerPoolName("borough-handler-worker");
+        : new DeploymentOptions(options).setWorkerPoolName("borough-handler-worker")
+            .setClassLoader(options.getClassLoader()); // Vert.x does not copy it
   }
 
   private static <T> Future<T> refused(BoroughException failure) {

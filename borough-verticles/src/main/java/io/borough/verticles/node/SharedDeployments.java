@@ -60,7 +60,8 @@ public final class SharedDeployments {
     ActorOptions bounds = new ActorOptions(options); // which have no JSON form
     return options.toJson().copy().put("actors", JsonArray.of(bounds.getIdleMs(), bounds.getMaxActive(),
         bounds.getMaxQueued(), bounds.getTurnTimeoutMs(), bounds.getReadWaitMs(), bounds.getMaxOutbox(),
-        bounds.getMaxMessageAttempts(), bounds.getMaxTasks(), bounds.getVersion(), bounds.isConcurrentWhenBlocked()));
+        bounds.getMaxMessageAttempts(), bounds.getMaxTasks(), bounds.getVersion(), bounds.isConcurrentWhenBlocked(),
+        bounds.hasThreadingModel()));
   }
 
   /** Registers a function, which stays for the node's life, unless the same one is registered. */

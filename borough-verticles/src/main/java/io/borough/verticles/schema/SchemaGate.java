@@ -1,6 +1,5 @@
 package io.borough.verticles.schema;
 
-import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.error.BoroughException;
@@ -140,7 +139,7 @@ public final class SchemaGate {
   private Future<ActorSchema> describe(Actors actors, ActorOptions settings) {
     Context context = actors.context();
     return CallerContext.later(context, Future.succeededFuture())
-        .<PartitionActor>map(now -> actors.actor().get())
+        .compose(now -> actors.takeSample())
         .compose(actor -> context.executeBlocking(() -> {
           actors.learnState(ActorCalls.deployable(actor));
           return options.getSchemaCheck() == SchemaCheck.OFF ? null : ActorSchemas.of(actor, settings);

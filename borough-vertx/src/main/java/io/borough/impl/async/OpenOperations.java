@@ -1,5 +1,6 @@
 package io.borough.impl.async;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -16,6 +17,10 @@ import java.util.function.Consumer;
  * <p>Thread: any.
  */
 public final class OpenOperations {
+  private static final String NO_AWAIT = "Cannot be called on a Vert.x "; // as Vert.x begins its refusal
+  private static final String REMEDY = ". An actor may await only on virtual threads: deploy it with"
+      + " setThreadingModel(VIRTUAL_THREAD), or continue with map or compose, and take result() of a completed future";
+
   /** Counts the futures that are completing within one another. */
   final AtomicInteger nesting = new AtomicInteger();
 
@@ -24,6 +29,27 @@ public final class OpenOperations {
   private int open;
   private Throwable failure;
   private volatile Thread answeredBy; // has completed the code's future; null until then
+  private boolean ofActor;
+
+  /** Returns the operations of an actor's call, whose futures refuse {@code await} on an event loop and a worker. */
+  public static OpenOperations ofActor() {
+    OpenOperations operations = new OpenOperations();
+    operations.ofActor = true;
+    return operations;
+  }
+
+  /** Returns the message of an actor's failure, with what to do if Vert.x has refused an {@code await}. */
+  public static String withRemedy(String message) {
+    return message.contains(NO_AWAIT) && !message.contains(REMEDY) ? message + REMEDY : message;
+  }
+
+  /** Vert.x refuses only a future that is not complete, which would make an actor depend on its cache. */
+  void checkMayAwait() {
+    if (ofActor && Context.isOnVertxThread()) {
+      throw new IllegalStateException(
+          NO_AWAIT + (Context.isOnWorkerThread() ? "worker" : "event-loop") + " thread" + REMEDY);
+    }
+  }
 
   /** Returns an operation's future for the application. The unit waits for the operation and for its handlers. */
   public <T> Future<T> watch(Future<T> operation) {

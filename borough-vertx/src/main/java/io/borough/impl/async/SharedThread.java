@@ -1,17 +1,21 @@
 package io.borough.impl.async;
 
+import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.AbstractOwnableSynchronizer;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.StampedLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -19,11 +23,12 @@ import java.util.stream.Stream;
  * Runs the tasks of many <i>strands</i> one after the other, in the order of their arrival, until one of them blocks.
  *
  * <p>One thread is the <i>current</i> one, and a monitor samples its state. When the monitor finds it blocked, that
- * thread keeps its task and its strand, and a new thread becomes the current one. Further tasks of that strand wait
- * until the blocked task has ended. So two tasks of one strand never overlap, and tasks of different strands only if
- * one has blocked. Code of the {@link #main} strand runs only on the current thread, and must not block.
+ * thread keeps its task and its strand, and a new thread becomes the current one. A thread is blocked when it has
+ * waited for more than a moment, or has computed past its time. Further tasks of its strand wait until its task has
+ * ended, unless it waits for a lock that a suspended task of the strand may hold. So tasks overlap only if one has
+ * blocked. Code of the {@link #main} strand runs only on the current thread, and must not block.
  *
- * <p>Thread: any. Bound: one blocked thread for each strand; the callers bound the tasks.
+ * <p>Thread: any. Bound: the callers bound the tasks, each of which may have a thread.
  */
 final class SharedThread {
   /** The pause after a blocked thread was found. It doubles with each sample, so many such threads are found soon. */
@@ -32,11 +37,18 @@ final class SharedThread {
   private static final int PARKED_SAMPLES = 10;
   /** For so many samples after a blocked thread was found, every wait counts. */
   private static final int ALERT_SAMPLES = 100;
-  /** A thread that blocks in native code looks like one that computes or loads classes. */
+  /** A thread that waits in native code is runnable, so its CPU time is compared after each such number of samples. */
+  private static final int CPU_SAMPLES = 250;
+  private static final long IDLE_CPU_NANOS = 1_000_000;
+  /** A call has at least these, because a pause of the process or another call may have used up its time. */
+  private static final int LATE_SAMPLES = 250;
+  /** Of a task that computes, if others may run beside it. Loading classes takes less. */
   private static final int RUNNING_SAMPLES = 2_000;
+  private static final int DOUBTS_PER_SAMPLE = 16;
   private static final int LONG_SAMPLES = 500;
   private static final long CLOSE_MS = 5_000;
   private static final long INTERRUPTED_MS = 1_000;
+  private static final long POLL_MS = 2;
 
   final Strand main = new Strand();
   private final Executor threads;
@@ -44,15 +56,18 @@ final class SharedThread {
   private final long maxBlockedMs;
   private final ThreadLocal<Worker> own = new ThreadLocal<>();
   private final ReentrantLock lock = new ReentrantLock(); // guards all changes, also in strands and workers
-  private final Condition idle = lock.newCondition();
   private final ArrayDeque<Task> ready = new ArrayDeque<>();
   private final Set<Worker> blocked = new LinkedHashSet<>();
   private final Set<Suspension> suspended = new LinkedHashSet<>();
+  private final ArrayDeque<Worker> doubted = new ArrayDeque<>(); // holders of strands that have suspended tasks
   private Worker current; // null when no task is ready
+  private boolean concurrent; // others run beside a task that computes
   private boolean monitored;
   private int calmSamples = ALERT_SAMPLES; // since a blocked thread was found
   private int parkedSamples; // in a row
   private int taskSamples; // of the current task
+  private long cpuNanos = -1; // of the current task's thread at the last comparison; -1 for none
+  private Thread measured; // whose CPU time the next sample needs, or null; only the monitor uses this
   private boolean closed;
   private boolean rejected; // the executor gives no more threads
 
@@ -60,12 +75,18 @@ final class SharedThread {
   final class Strand {
     private final ArrayDeque<Task> held = new ArrayDeque<>(0); // behind the blocked task
     private Worker holder; // null unless a task has blocked
+    private int suspensions;
 
     /** Runs a task later. It must not throw. */
     void execute(Runnable code) {
-      lock.lock();
+      execute(code, null);
+    }
+
+    /** Does as {@link #execute(Runnable)} with the first task of a call, which gets a thread without locals. */
+    void execute(Runnable code, Call call) {
+      lock();
       try {
-        ready.add(new Task(this, code, null));
+        ready.add(new Task(this, code, call, null));
         if (current == null) {
           advance(null);
         }
@@ -83,18 +104,26 @@ final class SharedThread {
       return self != null && (self.onMain ? main : self.strand) == this;
     }
 
-    /** Interrupts the strand's task if it has blocked. */
-    void interrupt() {
+    /**
+     * Interrupts the threads of a call that are suspended or blocked.
+     *
+     * @param anyBlocked whether the strand's blocked task is interrupted even if it is not the call's first one
+     */
+    void abandon(Call call, boolean anyBlocked) {
       locked(() -> {
-        if (holder != null) {
+        call.abandoned = true;
+        if (holder != null && (anyBlocked || holder.call == call)) {
           holder.interrupt();
+        }
+        if (call.suspensions != null) {
+          call.suspensions.forEach(each -> each.thread.interrupt());
         }
       });
     }
 
     /** Returns whether the strand's task was interrupted, and has not ended. */
     boolean isStuck() {
-      lock.lock();
+      lock();
       try {
         return holder != null && holder.interrupted;
       } finally {
@@ -103,14 +132,34 @@ final class SharedThread {
     }
   }
 
-  /** New code, or a thread that waits to continue. */
-  private record Task(Strand strand, Runnable code, Suspension waiting) {}
+  /** Tasks of one strand that have a deadline together. */
+  static final class Call {
+    private final Deadline deadline;
+    private Set<Suspension> suspensions; // null before the first
+    private boolean abandoned;
+
+    Call(Deadline deadline) {
+      this.deadline = deadline;
+    }
+  }
+
+  /**
+   * New code, or a thread that waits to continue.
+   *
+   * @param call null unless the code begins one
+   */
+  private record Task(Strand strand, Runnable code, Call call, Suspension waiting) {}
 
   private static final class Worker {
     private volatile Thread thread; // null before it starts, and during a suspension
     private volatile boolean onMain; // within a task of its strand
     private Strand strand;
-    private Future<?> timer; // interrupts it while it is blocked
+    private Call call; // that its task has begun, or null
+    private ScheduledFuture<?> timer; // interrupts it while it is blocked or suspended
+    private boolean used; // by another strand than the main one, whose code may have left thread-local values
+    private boolean isBlocked;
+    private boolean isDoubted;
+    private boolean wasAtLock; // at the last look
     private boolean interrupted;
 
     void interrupt() {
@@ -126,12 +175,17 @@ final class SharedThread {
    * Creates the strands' thread, which exists only while there are tasks.
    *
    * @param threads starts a thread for each call
-   * @param maxBlockedMs how long after it has blocked a task is interrupted
+   * @param maxBlockedMs how long a task may compute, and how long after it has blocked it is interrupted
    */
   SharedThread(Executor threads, ScheduledExecutorService timers, long maxBlockedMs) {
     this.threads = threads;
     this.timers = timers;
     this.maxBlockedMs = maxBlockedMs;
+  }
+
+  /** From now on, a task that has computed for about two seconds counts as blocked. */
+  void allowConcurrency() {
+    locked(() -> concurrent = true);
   }
 
   /** Returns whether the calling thread runs a task of any strand. */
@@ -144,49 +198,84 @@ final class SharedThread {
     Worker self = own.get();
     boolean nested = self.onMain;
     Suspension back = null;
-    lock.lock();
+    lock();
     try {
       self.onMain = true;
       if (self != current) {
-        back = new Suspension();
+        back = new Suspension(null);
         back.enqueue();
       }
     } finally {
       lock.unlock();
     }
+    if (back != null) {
+      back.awaitTurn();
+    }
+    boolean interrupted = Thread.interrupted(); // the main strand also works for other calls
     try {
-      if (back != null) {
-        back.awaitTurn();
-      }
       return code.get();
     } finally {
       self.onMain = nested;
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
   /** A wait of the task that creates it, during which other tasks of its strand run. */
   final class Suspension extends CountDownLatch {
     private final Worker worker = own.get();
+    private final Thread thread = Thread.currentThread();
+    private final CountDownLatch turn = new CountDownLatch(1); // opens when the thread is the current one
+    private final Call call; // null for none
+    private boolean begun;
     private boolean resumed;
 
-    Suspension() {
+    /** Prepares a wait for the call that the task has begun, or else for the given one, which may be null. */
+    Suspension(Call ofContext) {
       super(1);
+      call = worker.call != null ? worker.call : ofContext;
     }
 
     /** Frees the strand, and returns what the caller must await; or returns null when it must not wait. */
     CountDownLatch trySuspend() {
-      lock.lock();
+      lock();
       try {
         if (resumed || closed) {
           return null;
         }
-        suspended.add(this);
-        worker.thread = null;
+        begin();
         leave(worker, null);
+        doubt(worker.strand);
+        if (call != null && call.abandoned) { // it has caught its interrupt, and may clean up
+          interruptLater(worker, thread::interrupt);
+        }
         return this;
       } finally {
         lock.unlock();
       }
+    }
+
+    private void begin() {
+      begun = true;
+      suspended.add(this);
+      worker.thread = null;
+      worker.strand.suspensions++;
+      if (call != null) {
+        call.suspensions = call.suspensions == null ? new LinkedHashSet<>(2) : call.suspensions;
+        call.suspensions.add(this);
+      }
+    }
+
+    /** Lets the thread, which has become the current one, continue. */
+    private void end() {
+      if (begun) {
+        worker.strand.suspensions--;
+        if (call != null) {
+          call.suspensions.remove(this);
+        }
+      }
+      turn.countDown();
     }
 
     /** Lets the task continue, before the tasks that have not begun. */
@@ -200,7 +289,7 @@ final class SharedThread {
     }
 
     private void enqueue() {
-      ready.addFirst(new Task(worker.strand, null, this));
+      ready.addFirst(new Task(worker.strand, null, null, this));
       if (current == null) {
         advance(null);
       }
@@ -209,7 +298,7 @@ final class SharedThread {
     @Override
     public void await() throws InterruptedException {
       try {
-        super.await();
+        turn.await();
       } finally {
         awaitTurn();
       }
@@ -218,7 +307,7 @@ final class SharedThread {
     @Override
     public boolean await(long timeout, TimeUnit unit) throws InterruptedException {
       try {
-        return super.await(timeout, unit);
+        return turn.await(timeout, unit);
       } finally {
         awaitTurn();
       }
@@ -227,15 +316,15 @@ final class SharedThread {
     /** Returns when this thread is the current one, which a timeout or an interrupt does not make it. */
     private void awaitTurn() {
       boolean interrupted = false;
-      while (getCount() > 0) {
+      while (turn.getCount() > 0) {
         resume();
         try {
-          super.await();
+          turn.await();
         } catch (InterruptedException e) {
           interrupted = true;
         }
       }
-      worker.thread = Thread.currentThread();
+      worker.thread = thread;
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
@@ -251,7 +340,7 @@ final class SharedThread {
       } catch (Throwable thrown) { // by an exception handler of the application; the other tasks must go on
         self.thread.getUncaughtExceptionHandler().uncaughtException(self.thread, thrown);
       }
-      lock.lock();
+      lock();
       try {
         code = leave(self, self);
         Thread.interrupted(); // an interrupt was meant for the task that has ended
@@ -269,17 +358,24 @@ final class SharedThread {
   }
 
   private void unblock(Worker worker) {
-    Strand strand = worker.strand;
-    if (strand.holder == worker) {
-      strand.holder = null;
-      blocked.remove(worker);
+    if (worker.timer != null) {
+      worker.timer.cancel(false);
+      worker.timer = null;
+    }
+    if (worker.isBlocked) {
+      worker.isBlocked = false;
       worker.interrupted = false;
-      if (worker.timer != null) {
-        worker.timer.cancel(false);
+      blocked.remove(worker);
+      if (worker.strand.holder == worker) {
+        release(worker.strand);
       }
-      while (!strand.held.isEmpty()) {
-        ready.addFirst(strand.held.pollLast());
-      }
+    }
+  }
+
+  private void release(Strand strand) {
+    strand.holder = null;
+    while (!strand.held.isEmpty()) {
+      ready.addFirst(strand.held.pollLast());
     }
   }
 
@@ -291,20 +387,26 @@ final class SharedThread {
    */
   private Runnable advance(Worker free) {
     taskSamples = 0;
+    cpuNanos = -1;
     for (Task next = ready.poll(); next != null; next = ready.poll()) {
       Worker waiting = next.waiting == null ? null : next.waiting.worker;
       if (next.strand.holder != null && next.strand.holder != waiting) {
         next.strand.held.add(next);
         continue;
       }
-      Worker worker = waiting != null ? waiting : free != null ? free : new Worker();
+      boolean reuses = free != null && !(free.used && next.call != null); // Java cannot clear a thread's locals
+      Worker worker = waiting != null ? waiting : reuses ? free : new Worker();
       Runnable code = next.code;
-      worker.strand = next.strand;
       if (waiting != null) {
         unblock(waiting);
-        next.waiting.countDown();
-      } else if (free == null && !start(() -> work(worker, code))) {
-        continue;
+        next.waiting.end();
+      } else {
+        worker.strand = next.strand;
+        worker.call = next.call;
+        worker.used |= next.strand != main;
+        if (!reuses && !start(() -> work(worker, code))) {
+          continue;
+        }
       }
       current = worker;
       if (!monitored && next.strand != main) {
@@ -314,7 +416,6 @@ final class SharedThread {
       return worker == free ? code : null;
     }
     current = null;
-    idle.signalAll();
     return null;
   }
 
@@ -329,19 +430,22 @@ final class SharedThread {
   }
 
   /**
-   * Looks at the current thread. It counts samples and reads no clock, so that a pause of the whole process does not
-   * look like a blocked task.
+   * Looks at the current thread. It counts samples, so that a pause of the whole process does not look like a blocked
+   * task.
    *
    * @return the nanoseconds until the next sample
    */
   long sample() {
-    lock.lock();
+    long usedNanos = measured == null ? -1 : cpuNanosOf(measured); // slow, so without the lock
+    measured = null;
+    lock();
     try {
       if (current == null && blocked.isEmpty()) {
         monitored = false;
         ThreadMonitor.forget(this);
       } else {
-        sampleCurrent();
+        sampleDoubted();
+        sampleCurrent(usedNanos);
       }
       return FIRST_SAMPLE_NANOS << Math.min(calmSamples, Byte.SIZE);
     } finally {
@@ -351,7 +455,7 @@ final class SharedThread {
 
   /** Returns the threads of the blocked tasks, and that of the current one if it has run for long. Each may be null. */
   List<Thread> longRunning() {
-    lock.lock();
+    lock();
     try {
       return Stream.concat(blocked.stream(), Stream.ofNullable(taskSamples < LONG_SAMPLES ? null : current))
           .map(worker -> worker.thread).toList();
@@ -360,58 +464,183 @@ final class SharedThread {
     }
   }
 
-  private void sampleCurrent() {
+  private void sampleCurrent(long usedNanos) {
     calmSamples = Math.min(calmSamples + 1, ALERT_SAMPLES);
     Thread thread = current == null || current.onMain || current.strand == main ? null : current.thread;
-    // In this order: a thread that is parked at this lock has joined its queue before.
-    boolean parked = thread != null && thread.getState() != Thread.State.RUNNABLE && !lock.hasQueuedThread(thread);
-    parkedSamples = parked ? parkedSamples + 1 : 0;
-    if (parkedSamples >= (calmSamples < ALERT_SAMPLES ? 1 : PARKED_SAMPLES)
-        || thread != null && ++taskSamples >= RUNNING_SAMPLES) {
+    parkedSamples = thread != null && isParked(thread) ? parkedSamples + 1 : 0;
+    if (thread == null) {
+      return;
+    }
+    taskSamples++;
+    Call call = current.call;
+    boolean overdue = call == null ? taskSamples >= Math.max(LATE_SAMPLES, maxBlockedMs)
+        : taskSamples >= LATE_SAMPLES && call.deadline.hasPassed();
+    if (parkedSamples >= (calmSamples < ALERT_SAMPLES ? 1 : PARKED_SAMPLES) || overdue
+        || concurrent && taskSamples >= RUNNING_SAMPLES || waitsInNativeCode(thread, usedNanos)) {
       calmSamples = 0;
       parkedSamples = 0;
-      block(current);
+      block(current, closed || overdue && call == null); // a call's owner abandons it, when it has ended the call
       advance(null);
     }
   }
 
-  private void block(Worker worker) {
-    Strand strand = worker.strand;
-    strand.holder = worker;
-    blocked.add(worker);
+  private boolean isParked(Thread thread) {
+    // In this order: a thread that is parked at this lock has joined its queue before.
+    return thread.getState() != Thread.State.RUNNABLE && !lock.hasQueuedThread(thread);
+  }
+
+  private boolean waitsInNativeCode(Thread thread, long usedNanos) {
+    if (taskSamples % CPU_SAMPLES != 0) {
+      measured = (taskSamples + 1) % CPU_SAMPLES == 0 ? thread : null;
+      return false;
+    }
+    long beforeNanos = cpuNanos;
+    cpuNanos = usedNanos;
+    return beforeNanos >= 0 && usedNanos >= beforeNanos && usedNanos - beforeNanos < IDLE_CPU_NANOS;
+  }
+
+  /** Returns the CPU time of a platform thread or of a virtual thread's present carrier; -1 when it is unknown. */
+  private static long cpuNanosOf(Thread thread) {
+    Thread carrier = thread.isVirtual() ? carrierOf(thread) : thread;
     try {
-      worker.timer = timers.schedule(strand::interrupt, maxBlockedMs, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      worker.interrupt(); // Vert.x was closed
+      return carrier == null ? -1 : ManagementFactory.getThreadMXBean().getThreadCpuTime(carrier.threadId());
+    } catch (UnsupportedOperationException | LinkageError e) { // the JVM lacks the clock or the module
+      return -1;
     }
   }
 
+  /** Java names the carrier of a virtual thread only in {@code toString}. */
+  private static Thread carrierOf(Thread virtual) {
+    String description = virtual.toString();
+    String name = description.substring(description.lastIndexOf('@') + 1);
+    ThreadGroup root = Thread.currentThread().getThreadGroup();
+    while (root.getParent() != null) {
+      root = root.getParent();
+    }
+    Thread[] all = new Thread[2 * root.activeCount()];
+    return Arrays.stream(all, 0, root.enumerate(all)).filter(each -> each.getName().equals(name)).findAny()
+        .orElse(null);
+  }
+
+  private void block(Worker worker, boolean interruptsNow) {
+    worker.strand.holder = worker;
+    worker.isBlocked = true;
+    blocked.add(worker);
+    doubt(worker.strand);
+    if (interruptsNow) {
+      worker.interrupt();
+    } else {
+      interruptLater(worker, worker::interrupt);
+    }
+  }
+
+  private void interruptLater(Worker worker, Runnable interrupt) {
+    try {
+      worker.timer = timers.schedule(() -> locked(() -> {
+        if (worker.timer != null && worker.timer.getDelay(TimeUnit.NANOSECONDS) <= 0) { // not one of a later wait
+          interrupt.run();
+        }
+      }), maxBlockedMs, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      interrupt.run(); // Vert.x was closed
+    }
+  }
+
+  /** Has the monitor watch a strand's blocked task if that keeps suspended ones from continuing. */
+  private void doubt(Strand strand) {
+    Worker holder = strand.holder;
+    if (holder != null && strand.suspensions > 0 && !holder.isDoubted) {
+      holder.isDoubted = true;
+      doubted.add(holder);
+    }
+  }
+
+  /** Takes the strand from tasks that wait for a lock: two reads that await within one lock would never end. */
+  private void sampleDoubted() {
+    for (int left = Math.min(doubted.size(), DOUBTS_PER_SAMPLE); left > 0; left--) {
+      Worker worker = doubted.remove();
+      Strand strand = worker.strand;
+      Thread thread = worker.thread;
+      boolean atLock = strand.holder == worker && !worker.onMain && !strand.held.isEmpty() && isAtLock(thread);
+      worker.isDoubted = false;
+      if (atLock && worker.wasAtLock) {
+        release(strand);
+      }
+      worker.wasAtLock = atLock && strand.holder == worker;
+      doubt(strand);
+    }
+    if (current == null) {
+      advance(null);
+    }
+  }
+
+  private boolean isAtLock(Thread thread) {
+    return thread != null && isParked(thread) && (thread.getState() == Thread.State.BLOCKED
+        || LockSupport.getBlocker(thread) instanceof AbstractOwnableSynchronizer
+        || LockSupport.getBlocker(thread) instanceof StampedLock);
+  }
+
   /**
-   * Waits a few seconds for the tasks to end, and then interrupts the blocked ones and ends all suspensions. Blocks.
-   * Later tasks still run, and cannot be suspended.
+   * Waits a few seconds for the tasks to end, and then interrupts the blocked ones and ends all suspensions. The wait
+   * needs no virtual thread, because tasks that compute may have all carriers. Later tasks still run, and cannot be
+   * suspended.
+   *
+   * @param ended is called on any thread
    */
-  void close() {
-    locked(() -> {
-      awaitIdle(CLOSE_MS);
-      closed = true;
-      blocked.forEach(Worker::interrupt);
-      List.copyOf(suspended).forEach(Suspension::resume);
-      awaitIdle(INTERRUPTED_MS);
+  void close(Runnable ended) {
+    allowConcurrency();
+    whenIdle(CLOSE_MS, () -> {
+      locked(() -> {
+        closed = true;
+        blocked.forEach(Worker::interrupt);
+        List.copyOf(suspended).forEach(Suspension::resume);
+      });
+      whenIdle(INTERRUPTED_MS, ended);
     });
   }
 
-  private void awaitIdle(long ms) {
+  private void whenIdle(long atMostMs, Runnable then) {
     try {
-      for (long nanos = TimeUnit.MILLISECONDS.toNanos(ms); nanos > 0 && (current != null || !blocked.isEmpty());) {
-        nanos = idle.awaitNanos(nanos);
+      if (atMostMs > 0 && !isIdle()) {
+        timers.schedule(() -> whenIdle(atMostMs - POLL_MS, then), POLL_MS, TimeUnit.MILLISECONDS);
+        return;
       }
-    } catch (InterruptedException e) {
+    } catch (RejectedExecutionException e) {
+      // Vert.x was closed, and nobody is left to wait
+    }
+    then.run();
+  }
+
+  private boolean isIdle() {
+    lock();
+    try {
+      return current == null && blocked.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A platform thread tries again and again: the virtual thread before it in the lock's queue may get no carrier. */
+  private void lock() {
+    if (Thread.currentThread().isVirtual()) {
+      lock.lock();
+      return;
+    }
+    boolean interrupted = false;
+    for (boolean taken = lock.tryLock(); !taken;) {
+      try {
+        taken = lock.tryLock(POLL_MS, TimeUnit.MILLISECONDS);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
   private void locked(Runnable code) {
-    lock.lock();
+    lock();
     try {
       code.run();
     } finally {

@@ -3,15 +3,19 @@ package io.borough.impl.async;
 import io.borough.impl.reflect.VertxMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
 import io.vertx.core.impl.ContextImpl;
 import io.vertx.core.impl.EventLoopExecutor;
 import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.impl.WorkerExecutor;
 import io.vertx.core.impl.WorkerTaskQueue;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.WorkerPool;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
@@ -28,11 +32,13 @@ public final class Strands {
       Thread.ofVirtual().name("borough-virtual-thread-", 0).inheritInheritableThreadLocals(false).factory();
 
   private final ContextInternal verticle;
+  private final WorkerPool workers;
   private final SharedThread thread;
   private final Context main;
 
-  private Strands(ContextInternal verticle, Executor threads, long maxBlockedMs) {
+  private Strands(ContextInternal verticle, Executor threads, long maxBlockedMs, boolean virtualWorkers) {
     this.verticle = verticle;
+    this.workers = (virtualWorkers ? verticle.owner().createVirtualThreadContext() : verticle).workerPool();
     this.thread = new SharedThread(threads, verticle.nettyEventLoop(), maxBlockedMs);
     verticle.contextData(); // creates the map, so that it can be shared
     this.main = contextOf(thread.main);
@@ -41,15 +47,55 @@ public final class Strands {
   /**
    * Returns the main strand for a verticle on virtual threads, and the context of any other verticle as it is.
    *
-   * @param maxBlockedMs how long after it has blocked a task is interrupted
+   * @param maxBlockedMs how long a task may compute, and how long after it has blocked it is interrupted
    */
   public static Context open(Context verticle, long maxBlockedMs) {
     return verticle.threadingModel() != ThreadingModel.VIRTUAL_THREAD ? verticle
-        : open(verticle, task -> THREADS.newThread(task).start(), maxBlockedMs);
+        : create(verticle, maxBlockedMs, false);
+  }
+
+  /**
+   * Returns the main strand for a verticle of any threading model.
+   *
+   * @param virtualWorkers whether {@code executeBlocking} uses virtual threads in place of the verticle's workers
+   */
+  public static Context create(Context verticle, long maxBlockedMs, boolean virtualWorkers) {
+    return new Strands(((ContextInternal) verticle).unwrap(), task -> THREADS.newThread(task).start(), maxBlockedMs,
+        virtualWorkers).main;
   }
 
   static Context open(Context verticle, Executor threads, long maxBlockedMs) {
-    return new Strands(((ContextInternal) verticle).unwrap(), threads, maxBlockedMs).main;
+    return new Strands(((ContextInternal) verticle).unwrap(), threads, maxBlockedMs, false).main;
+  }
+
+  /** Lets the other strands continue beside a task that has computed for about two seconds. */
+  public static void allowConcurrency(Context strand) {
+    executorOf(strand).strands().thread.allowConcurrency();
+  }
+
+  /**
+   * Begins a call in a later task, on a thread without thread-local values. The other strands continue when it computes
+   * past its deadline. Does nothing when Vert.x was closed.
+   *
+   * @param own a duplicate of a strand that belongs to this call alone, as its copies will
+   */
+  public static void beginCall(Context own, Deadline deadline, Runnable code) {
+    StrandExecutor known = executorOf(own);
+    if (known == null) {
+      CallerContext.runLater(own, code);
+      return;
+    }
+    SharedThread.Call call = new SharedThread.Call(deadline);
+    Contexts.locals(own).put(SharedThread.Call.class, call);
+    try {
+      known.strand.execute(() -> Contexts.dispatch(own, code, Runnable::run), call);
+    } catch (RejectedExecutionException e) {
+      // the call's owner ends it
+    }
+  }
+
+  private static SharedThread.Call callOf(Context context) {
+    return (SharedThread.Call) Contexts.local(context, SharedThread.Call.class);
   }
 
   /** Returns a new strand beside another one. It needs no close. */
@@ -77,11 +123,17 @@ public final class Strands {
     }
   }
 
-  /** Interrupts the task of a strand if it has blocked. */
-  public static void interrupt(Context context) {
-    StrandExecutor known = executorOf(context);
-    if (known != null) {
-      known.strand.interrupt();
+  /**
+   * Interrupts the threads of a call that await or have blocked.
+   *
+   * @param own as {@link #beginCall} has got it
+   * @param anyBlocked whether a blocked task of its strand is interrupted even if it may not belong to the call
+   */
+  public static void abandon(Context own, boolean anyBlocked) {
+    StrandExecutor known = executorOf(own);
+    SharedThread.Call call = callOf(own);
+    if (known != null && call != null) {
+      known.strand.abandon(call, anyBlocked);
     }
   }
 
@@ -97,10 +149,9 @@ public final class Strands {
     if (known == null) {
       return Future.future(closed -> context.runOnContext(now -> closed.complete()));
     }
-    return known.strands().verticle.executeBlocking(() -> {
-      known.strands().thread.close();
-      return null;
-    }, false);
+    Promise<Void> closed = Contexts.promise(known.strands().verticle);
+    known.strands().thread.close(closed::complete);
+    return closed.future();
   }
 
   private static StrandExecutor executorOf(Context context) {
@@ -109,7 +160,7 @@ public final class Strands {
 
   private Context contextOf(SharedThread.Strand strand) {
     ContextImpl context = ((VertxImpl) verticle.owner()).createContext(ThreadingModel.VIRTUAL_THREAD,
-        (EventLoopExecutor) verticle.eventLoop(), new StrandExecutor(strand), verticle.workerPool(),
+        (EventLoopExecutor) verticle.eventLoop(), new StrandExecutor(strand), workers,
         verticle.closeFuture(), verticle.deploymentID(), verticle.classLoader());
     VertxMember.CONTEXT_DATA.trySet(context, VertxMember.CONTEXT_DATA.read(verticle));
     VertxMember.BLOCKING_TASKS.trySet(context, VertxMember.BLOCKING_TASKS.read(verticle));
@@ -123,7 +174,7 @@ public final class Strands {
     private final SharedThread.Strand strand;
 
     StrandExecutor(SharedThread.Strand strand) {
-      super(verticle.workerPool(), UNUSED);
+      super(workers, UNUSED);
       this.strand = strand;
     }
 
@@ -144,7 +195,7 @@ public final class Strands {
     /** Returns a proxy, because {@code resume} returns nothing in Vert.x 5.1, and a boolean in 5.2. */
     @Override
     public Execution currentExecution() {
-      SharedThread.Suspension wait = thread.new Suspension();
+      SharedThread.Suspension wait = thread.new Suspension(callOf(Vertx.currentContext()));
       return (Execution) Proxy.newProxyInstance(Execution.class.getClassLoader(), new Class<?>[] {Execution.class},
           (proxy, method, arguments) -> {
             if (method.getName().equals("trySuspend")) {

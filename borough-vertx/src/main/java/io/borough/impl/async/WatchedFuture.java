@@ -4,6 +4,8 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
@@ -98,6 +100,18 @@ final class WatchedFuture<T> extends DerivingFuture<T> {
   /** Notes that a function has returned a future, whose failure becomes that of the derived one. */
   private <U> Future<U> takeOver(Future<U> next) {
     return next instanceof WatchedFuture<U> watched && watched.operations == operations ? watched.passOn() : next;
+  }
+
+  @Override
+  public T await() {
+    operations.checkMayAwait();
+    return super.await();
+  }
+
+  @Override
+  public T await(long timeout, TimeUnit unit) throws TimeoutException {
+    operations.checkMayAwait();
+    return super.await(timeout, unit);
   }
 
   @Override

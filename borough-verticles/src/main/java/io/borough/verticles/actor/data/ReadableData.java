@@ -77,7 +77,7 @@ public class ReadableData extends ReceivedCall
   private final Payload payload;
   private final List<Overlay> writes;
   private final List<String> callStack;
-  private final OpenOperations operations = new OpenOperations();
+  private final OpenOperations operations = OpenOperations.ofActor();
   private Consumer<Object> discard = unused -> { };
   private StoredReads storedReads; // null outside of the test kit
   private HandlerRequest awaitedBy; // null when no caller waits for this call

@@ -10,12 +10,13 @@ import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import java.util.function.Supplier;
 
 /**
- * Gives the actors of one pattern a context, which is that of the user's deployment options. If they may run beside a
- * blocked virtual thread, their runner has the main one of the verticle's {@link Strands}, and each actor another one.
+ * Gives the actors of one pattern a context, and chooses its threading model. On virtual threads their runner has the
+ * main one of the verticle's {@link Strands}, and each actor another one. Otherwise all have the verticle's context.
  */
 public final class ActorVerticle extends VerticleBase {
   private final HandlerHost host;
@@ -43,12 +44,26 @@ public final class ActorVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     Supplier<? extends PartitionActor> supplier = registry.supplierOf(actors);
-    runnerContext = Strands.open(context, options.getTurnTimeoutMs());
+    runnerContext = hasVirtualThreads() ? openStrands() : context;
     runner = new TurnRunner(host, runnerContext, registry.metrics(), supplier, true, options, limit,
         registry.rulesOf(options), actors.pattern(), partition -> registry.serves(actors, partition));
-    actors.add(runner, context);
+    actors.add(runner, Strands.beside(runnerContext));
     registry.setVersion(actors, options.getVersion());
     return Future.succeededFuture();
+  }
+
+  private boolean hasVirtualThreads() {
+    return options.hasThreadingModel() ? options.getThreadingModel() == ThreadingModel.VIRTUAL_THREAD
+        : actors.havePlainResults();
+  }
+
+  /** Options that name no threading model keep their worker pool. */
+  private Context openStrands() {
+    Context main = Strands.create(context, options.getTurnTimeoutMs(), options.hasThreadingModel());
+    if (options.isConcurrentWhenBlocked()) {
+      Strands.allowConcurrency(main);
+    }
+    return main;
   }
 
   @Override

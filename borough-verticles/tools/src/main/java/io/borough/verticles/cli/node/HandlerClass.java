@@ -9,7 +9,6 @@ import io.borough.impl.service.DescribedActors;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.vertx.core.DeploymentOptions;
-import io.vertx.core.ThreadingModel;
 import java.io.File;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -30,12 +29,10 @@ import java.util.function.Supplier;
  */
 final class HandlerClass<T> implements Supplier<T>, DescribedActors {
   private final Constructor<? extends T> constructor;
-  private final ThreadingModel threads;
   private final Class<?> service; // null unless the class is a service's actor
 
-  private HandlerClass(Constructor<? extends T> constructor, ThreadingModel threads, Class<?> service) {
+  private HandlerClass(Constructor<? extends T> constructor, Class<?> service) {
     this.constructor = constructor;
-    this.threads = threads;
     this.service = service;
   }
 
@@ -54,8 +51,7 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
 
   /** Returns the options of the class's deployment: the verticle's context uses its class loader. */
   DeploymentOptions options() {
-    return new DeploymentOptions().setClassLoader(constructor.getDeclaringClass().getClassLoader())
-        .setThreadingModel(threads);
+    return new DeploymentOptions().setClassLoader(constructor.getDeclaringClass().getClassLoader());
   }
 
   @Override
@@ -101,7 +97,7 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
       if (!Modifier.isPublic(type.getModifiers()) || Modifier.isAbstract(type.getModifiers())) {
         throw refused(flag, "must be public and not abstract");
       }
-      return new HandlerClass<>(type.asSubclass(parent).getConstructor(parameters), ThreadingModel.EVENT_LOOP, null);
+      return new HandlerClass<>(type.asSubclass(parent).getConstructor(parameters), null);
     } catch (NoSuchMethodException e) {
       throw refused(flag, "has no public constructor "
           + (parameters.length == 0 ? "without parameters" : "that takes a " + parameters[0].getName()));
@@ -136,10 +132,7 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
     return "cannot be loaded by --classpath \"" + classPath + "\": " + why;
   }
 
-  /**
-   * Loads a class of actors, as {@link #load} does. One of a service must be deployable without its interface, and runs
-   * on virtual threads if a method returns no future.
-   */
+  /** Loads a class of actors, as {@link #load} does. One of a service must be deployable without its interface. */
   static HandlerClass<PartitionActor> loadActor(String flag, String name, ClassLoader loader, String classPath)
       throws CommandException {
     HandlerClass<PartitionActor> actor = load(flag, name, PartitionActor.class, loader, classPath);
@@ -147,8 +140,7 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
     if (ServiceActor.class.isAssignableFrom(type)) {
       try {
         Class<? extends ServiceActor> served = type.asSubclass(ServiceActor.class);
-        return new HandlerClass<>(
-            actor.constructor, ServiceActor.threadingModelOf(served), ServiceActor.serviceOf(served));
+        return new HandlerClass<>(actor.constructor, ServiceActor.serviceOf(served));
       } catch (RejectedException e) {
         throw refused(flag, e.getMessage());
       } catch (LinkageError | TypeNotPresentException e) { // a method names a missing class

@@ -60,7 +60,7 @@ public final class NodeCommand implements Callable<Integer> {
   private Map<String, Integer> versions = Map.of();
 
   @Option(names = "--virtual-threads", description = {
-    "Runs every --actor on virtual threads, so that an actor can wait without blocking the others."
+    "Runs every --actor on virtual threads, and lets the others continue beside one that computes."
   })
   private boolean virtualThreads;
 
@@ -133,7 +133,6 @@ public final class NodeCommand implements Callable<Integer> {
       if (virtualThreads) {
         versioned.setConcurrentWhenBlocked(true).setThreadingModel(ThreadingModel.VIRTUAL_THREAD);
       }
-      versioned.setClassLoader(actor.options().getClassLoader()); // Vert.x does not copy it
       deployments.add(new Deployment(flag, node -> node.deployActor(each.getKey(), actor, versioned)));
     }
     for (String pattern : versions.keySet()) {
