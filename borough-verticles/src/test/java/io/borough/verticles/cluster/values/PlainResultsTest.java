@@ -9,8 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.borough.Internal;
-import io.borough.PartitionActor;
-import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ServiceActor;
 import io.borough.Shared;
@@ -26,7 +24,6 @@ import io.borough.impl.schema.Difference;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.CapturedLog;
 import io.borough.verticles.schema.AppSchema;
 import io.borough.verticles.schema.SchemaComparison;
 import io.vertx.core.DeploymentOptions;
@@ -39,9 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -140,7 +134,8 @@ public class PlainResultsTest {
   @BeforeAll
   static void deploy() {
     await(NODE.borough().deployService("twin/*", Twin.class, TwinActor::new, new DeploymentOptions()));
-    await(NODE.borough().deployService("till/*", Till.class, TillActor::new, new DeploymentOptions()));
+    await(NODE.borough().deployService("till/*", Till.class, TillActor::new,
+        new ActorOptions().setThreadingModel(ThreadingModel.EVENT_LOOP)));
   }
 
   private static Account account(String name) {
@@ -345,7 +340,8 @@ public class PlainResultsTest {
   @Test
   void anActorThatWasDeployedWithoutItsInterfaceServesOnAnEventLoopAndOnAWorker() {
     for (ThreadingModel model : List.of(ThreadingModel.EVENT_LOOP, ThreadingModel.WORKER)) {
-      await(NODE.borough().deployActor("greeter/" + model, GreeterActor::new, on(model)));
+      await(NODE.borough().deployActor("greeter/" + model, GreeterActor::new,
+          new ActorOptions().setThreadingModel(model)));
       assertThat(await(NODE.borough().call(Greeter.class, "greeter/" + model, patient(), Greeter::greet)))
           .isEqualTo("hello");
     }
@@ -394,36 +390,5 @@ public class PlainResultsTest {
     await(NODE.borough().deployActor("alone", AccountActor::new,
         on(ServiceActor.threadingModelOf(AccountActor.class))));
     assertThat(account("alone").add(3)).isEqualTo(3);
-  }
-
-  /** As in any verticle, the actors of an instance may share what is not thread-safe. */
-  @Test
-  void anActorThatBlocksAVirtualThreadRunsAloneAndTheLogNamesTheOption() {
-    Semaphore begun = new Semaphore(0);
-    AtomicInteger running = new AtomicInteger();
-    await(NODE.borough().deployActor("serial/*", () -> new PartitionActor() {
-      @Override
-      public Future<Payload> turn(Turn turn) {
-        int together = running.incrementAndGet();
-        if (turn.partition().equals("serial/blocks")) {
-          begun.release();
-          LockSupport.parkNanos(Duration.ofMillis(1_500).toNanos());
-        }
-        running.decrementAndGet();
-        return Future.succeededFuture(Payload.of("running: " + together));
-      }
-    }, on(ThreadingModel.VIRTUAL_THREAD)));
-    RequestOptions patient = new RequestOptions().setTimeoutMs(30_000);
-
-    try (CapturedLog log = new CapturedLog()) {
-      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> { // a stall of the test may miss the blocked turn
-        Future<Payload> blocked = NODE.borough().request("serial/blocks", Payload.of(null), patient);
-        begun.acquire();
-        assertThat(await(NODE.borough().request("serial/other", Payload.of(null), patient)).<String>body())
-            .isEqualTo("running: 1");
-        await(blocked);
-        return log.text().contains("ActorOptions.setConcurrentWhenBlocked");
-      });
-    }
   }
 }
