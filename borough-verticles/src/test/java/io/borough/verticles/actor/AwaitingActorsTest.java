@@ -199,7 +199,9 @@ class AwaitingActorsTest {
       int number = actors.incrementAndGet();
       if (number == 1) {
         node.directWrite++; // so that the next activation is tried at once
-        made.future().await();
+        while (!made.future().isComplete()) {
+          catchThrowable(made.future()::await); // it ignores its interrupt
+        }
         awaiting.add("made");
       }
       return new PartitionActor() {
