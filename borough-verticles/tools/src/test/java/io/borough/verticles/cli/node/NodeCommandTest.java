@@ -21,6 +21,7 @@ import io.borough.verticles.cli.BoroughCommand;
 import io.borough.verticles.cli.Run;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
+import io.borough.verticles.handler.Deployment.Actors;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import java.io.ByteArrayOutputStream;
@@ -328,8 +329,13 @@ class NodeCommandTest {
 
   @Test
   void anActorWithPlainResultsGetsVirtualThreads() throws CommandException {
-    assertThat(HandlerClass.loadActor("--actor", GreeterActor.class.getName(), getClass().getClassLoader(), "")
-        .options().getThreadingModel()).isEqualTo(ThreadingModel.VIRTUAL_THREAD);
+    HandlerClass<PartitionActor> actor =
+        HandlerClass.loadActor("--actor", GreeterActor.class.getName(), getClass().getClassLoader(), "");
+    node.started = Future.succeededFuture();
+    run("--actor", "room/*=" + GreeterActor.class.getName());
+
+    assertThat(new ActorOptions(node.actorOptions).hasThreadingModel()).as("the node chooses").isFalse();
+    assertThat(new Actors("room/*", actor, 1).havePlainResults()).isTrue();
   }
 
   /** Has no plain result, and so gets an event loop by default. */
