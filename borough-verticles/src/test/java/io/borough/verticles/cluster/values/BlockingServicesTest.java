@@ -182,14 +182,18 @@ class BlockingServicesTest {
   @Test
   void anExpiredAwaitStopsNoCall() {
     deploy(virtual(30_000));
+    Promise<String> late = Promise.promise();
 
     assertThat(await(run("a", actor -> {
       try {
-        return NODE.vertx().timer(300).await(50, TimeUnit.MILLISECONDS);
+        return late.future().await(50, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
-        return NODE.vertx().timer(1).map("expired").await();
+        return "expired";
       }
     }))).isEqualTo("expired");
+    late.complete("late");
+
+    assertServes("a");
     assertServes("b");
   }
 
