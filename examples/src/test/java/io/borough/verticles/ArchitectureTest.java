@@ -281,12 +281,19 @@ class ArchitectureTest {
 
   @Test
   void simulatedCodeStartsNoThreadByItself() {
-    simulatedCodeAvoids("java.lang.Thread.(<init>|sleep)|java.*(PoolExecutor|Timer).<init>|java.*Executors.new.*"
+    simulatedCodeAvoids("java.lang.Thread.(<init>|sleep|ofVirtual|ofPlatform|startVirtualThread)"
+        + "|java.*(PoolExecutor|Timer).<init>|java.*Executors.new.*"
         + "|java.*\\.(delayedExecutor|orTimeout|parkNanos|parallelStream)|.*\\.DedicatedThread\\..*",
         "FailedMain", // for a node with a Vert.x of its own
-        "SharedThread", // the simulation has no virtual threads
+        "ThreadMonitor", // a simulated environment does not allow it
         "CallWarnings", // it needs only the public API, and its timer only lets a warning be repeated
         "TrainingRun"); // a program of its own
+  }
+
+  @Test
+  void simulatedCodeUsesTheMonitorAndVirtualThreadsOnlyThroughItsEnvironment() {
+    simulatedCodeAvoids(".*\\.ThreadMonitor\\..*|.*\\.Environment.VIRTUAL_THREADS",
+        "ThreadMonitor", "SharedThread"); // which asks its environment first
   }
 
   @Test

@@ -7,22 +7,19 @@ import io.borough.Borough;
 import io.borough.cluster.impl.Deployed;
 import io.borough.cluster.impl.value.AllowedClasses;
 import io.borough.cluster.impl.value.EntryFormat;
+import io.borough.impl.async.Environment;
 import io.borough.impl.async.Strands;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.testing.ProcessTest;
-import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.File;
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -69,13 +66,10 @@ class JvmModulesTest {
       node.stop().await();
     }
 
-    /** Opens the strands on the common pool's threads. */
-    private static void reachIntoVertx() throws ReflectiveOperationException {
+    private static void reachIntoVertx() {
       Vertx vertx = Vertx.vertx();
-      Method open = Strands.class.getDeclaredMethod("open", Context.class, Executor.class, long.class);
-      open.setAccessible(true);
       for (int i = 0; i < 2; i++) {
-        open.invoke(null, vertx.getOrCreateContext(), ForkJoinPool.commonPool(), 1_000);
+        Strands.create(vertx.getOrCreateContext(), Environment.SYSTEM, 1_000, false);
         Deployed.all(vertx);
       }
     }

@@ -6,6 +6,8 @@ import io.borough.verticles.simulation.loop.World;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLoggerFactory;
@@ -20,7 +22,7 @@ final class NodeLogs implements AutoCloseable {
       + "|ClusterJoin.*NODE_LEFT)" // a node was down when its leave completed
       + "|(NullPointer|ClassCast|ConcurrentModification|IndexOutOfBounds|NoSuchElement)Exception|AssertionError");
 
-  private static final ThreadLocal<NodeLogs> OF_THREAD = new ThreadLocal<>(); // runs may share the JVM
+  private static final Map<Thread, NodeLogs> OF_OWNER = new ConcurrentHashMap<>(); // runs may share the JVM
   private static PrintStream stderr;
   private static int open;
 
@@ -32,7 +34,7 @@ final class NodeLogs implements AutoCloseable {
       throw new IllegalStateException("a run cannot check its nodes' logs without slf4j-simple on the class path");
     }
     this.world = world;
-    OF_THREAD.set(this);
+    OF_OWNER.put(Thread.currentThread(), this);
     divert();
   }
 
@@ -43,7 +45,7 @@ final class NodeLogs implements AutoCloseable {
       System.setErr(new PrintStream(new OutputStream() {
         @Override
         public void write(int next) {
-          NodeLogs logs = OF_THREAD.get();
+          NodeLogs logs = OF_OWNER.get(World.ownerOfCaller());
           if (logs == null) { // such as a node that other tests share
             others.write(next);
           } else {
@@ -76,7 +78,7 @@ final class NodeLogs implements AutoCloseable {
 
   @Override
   public void close() {
-    OF_THREAD.remove();
+    OF_OWNER.values().remove(this);
     restore();
   }
 }

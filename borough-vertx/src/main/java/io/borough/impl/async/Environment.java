@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +28,9 @@ import java.util.random.RandomGenerator;
 public interface Environment {
   /** The environment of this JVM. */
   Environment SYSTEM = new Environment() {};
+  /** A thread often starts the next one within a call, whose thread-local values are not those of the next call. */
+  ThreadFactory VIRTUAL_THREADS =
+      Thread.ofVirtual().name("borough-virtual-thread-", 0).inheritInheritableThreadLocals(false).factory();
 
   /** Returns fast random numbers for the calling thread alone, so the caller must not keep the result. */
   default RandomGenerator random() {
@@ -87,6 +92,24 @@ public interface Environment {
   /** Returns virtual threads for the application's blocking code, of which the caller uses at most this many. */
   default ExecutorService newBlockingPool(String name, int threads) {
     return Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("borough-" + name).factory());
+  }
+
+  /** Starts a virtual thread for the tasks of {@link Strands}. */
+  default void startVirtualThread(Runnable work) {
+    VIRTUAL_THREADS.newThread(work).start();
+  }
+
+  /** Returns a latch of the count 1, for which one virtual thread waits. */
+  default CountDownLatch newLatch() {
+    return new CountDownLatch(1);
+  }
+
+  /** Tells that the calling virtual thread begins a task and holds no lock, so a simulation may run others first. */
+  default void beforeTask() {}
+
+  /** Returns whether the {@link ThreadMonitor} may sample virtual threads, which it does in real time. */
+  default boolean allowsThreadMonitor() {
+    return true;
   }
 
   /** Returns a concurrent map for keys that hash by identity, and whose order has effects. */

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -51,7 +50,7 @@ final class SharedThread {
   private static final long POLL_MS = 2;
 
   final Strand main = new Strand();
-  private final Executor threads;
+  private final Environment environment;
   private final ScheduledExecutorService timers;
   private final long maxBlockedMs;
   private final ThreadLocal<Worker> own = new ThreadLocal<>();
@@ -174,11 +173,11 @@ final class SharedThread {
   /**
    * Creates the strands' thread, which exists only while there are tasks.
    *
-   * @param threads starts a thread for each call
+   * @param environment has the threads and their waits, so that the simulation can run them
    * @param maxBlockedMs how long a task may compute, and how long after it has blocked it is interrupted
    */
-  SharedThread(Executor threads, ScheduledExecutorService timers, long maxBlockedMs) {
-    this.threads = threads;
+  SharedThread(Environment environment, ScheduledExecutorService timers, long maxBlockedMs) {
+    this.environment = environment;
     this.timers = timers;
     this.maxBlockedMs = maxBlockedMs;
   }
@@ -226,7 +225,7 @@ final class SharedThread {
   final class Suspension extends CountDownLatch {
     private final Worker worker = own.get();
     private final Thread thread = Thread.currentThread();
-    private final CountDownLatch turn = new CountDownLatch(1); // opens when the thread is the current one
+    private final CountDownLatch turn = environment.newLatch(); // opens when the thread is the current one
     private final Call call; // null for none
     private boolean begun;
     private boolean resumed;
@@ -335,6 +334,7 @@ final class SharedThread {
     own.set(self);
     self.thread = Thread.currentThread();
     for (Runnable code = first; code != null;) {
+      environment.beforeTask();
       try {
         code.run();
       } catch (Throwable thrown) { // by an exception handler of the application; the other tasks must go on
@@ -409,7 +409,7 @@ final class SharedThread {
         }
       }
       current = worker;
-      if (!monitored && next.strand != main) {
+      if (!monitored && next.strand != main && environment.allowsThreadMonitor()) {
         monitored = true;
         ThreadMonitor.watch(this);
       }
@@ -421,7 +421,7 @@ final class SharedThread {
 
   private boolean start(Runnable code) {
     try {
-      threads.execute(code);
+      environment.startVirtualThread(code);
       return true;
     } catch (RejectedExecutionException e) {
       rejected = true;

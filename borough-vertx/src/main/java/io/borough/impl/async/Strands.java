@@ -14,9 +14,7 @@ import io.vertx.core.impl.WorkerTaskQueue;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.WorkerPool;
 import java.lang.reflect.Proxy;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
 /**
@@ -27,19 +25,15 @@ import java.util.function.Supplier;
  * takes a context that is no strand, which then stands for all strands. Thread: any.
  */
 public final class Strands {
-  /** A thread often starts the next one within a call, whose thread-local values are not those of the next call. */
-  private static final ThreadFactory THREADS =
-      Thread.ofVirtual().name("borough-virtual-thread-", 0).inheritInheritableThreadLocals(false).factory();
-
   private final ContextInternal verticle;
   private final WorkerPool workers;
   private final SharedThread thread;
   private final Context main;
 
-  private Strands(ContextInternal verticle, Executor threads, long maxBlockedMs, boolean virtualWorkers) {
+  private Strands(ContextInternal verticle, Environment environment, long maxBlockedMs, boolean virtualWorkers) {
     this.verticle = verticle;
     this.workers = (virtualWorkers ? verticle.owner().createVirtualThreadContext() : verticle).workerPool();
-    this.thread = new SharedThread(threads, verticle.nettyEventLoop(), maxBlockedMs);
+    this.thread = new SharedThread(environment, verticle.nettyEventLoop(), maxBlockedMs);
     verticle.contextData(); // creates the map, so that it can be shared
     this.main = contextOf(thread.main);
   }
@@ -49,9 +43,9 @@ public final class Strands {
    *
    * @param maxBlockedMs how long a task may compute, and how long after it has blocked it is interrupted
    */
-  public static Context open(Context verticle, long maxBlockedMs) {
+  public static Context open(Context verticle, Environment environment, long maxBlockedMs) {
     return verticle.threadingModel() != ThreadingModel.VIRTUAL_THREAD ? verticle
-        : create(verticle, maxBlockedMs, false);
+        : create(verticle, environment, maxBlockedMs, false);
   }
 
   /**
@@ -59,13 +53,8 @@ public final class Strands {
    *
    * @param virtualWorkers whether {@code executeBlocking} uses virtual threads in place of the verticle's workers
    */
-  public static Context create(Context verticle, long maxBlockedMs, boolean virtualWorkers) {
-    return new Strands(((ContextInternal) verticle).unwrap(), task -> THREADS.newThread(task).start(), maxBlockedMs,
-        virtualWorkers).main;
-  }
-
-  static Context open(Context verticle, Executor threads, long maxBlockedMs) {
-    return new Strands(((ContextInternal) verticle).unwrap(), threads, maxBlockedMs, false).main;
+  public static Context create(Context verticle, Environment environment, long maxBlockedMs, boolean virtualWorkers) {
+    return new Strands(((ContextInternal) verticle).unwrap(), environment, maxBlockedMs, virtualWorkers).main;
   }
 
   /** Lets the other strands continue beside a task that has computed for about two seconds. */

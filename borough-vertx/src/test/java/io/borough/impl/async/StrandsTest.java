@@ -38,7 +38,7 @@ class StrandsTest {
   }
 
   private Context open(long maxBlockedMs) {
-    return Strands.open(verticle, task -> new Thread(task).start(), maxBlockedMs);
+    return Strands.create(verticle, Environment.SYSTEM, maxBlockedMs, false);
   }
 
   private static <T> Future<T> on(Context strand, Callable<T> task) {

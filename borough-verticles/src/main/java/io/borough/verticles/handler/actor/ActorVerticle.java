@@ -59,7 +59,8 @@ public final class ActorVerticle extends VerticleBase {
 
   /** Options that name no threading model keep their worker pool. */
   private Context openStrands() {
-    Context main = Strands.create(context, options.getTurnTimeoutMs(), options.hasThreadingModel());
+    Context main = Strands.create(context, host.ticker().environment(), options.getTurnTimeoutMs(),
+        options.hasThreadingModel());
     if (options.isConcurrentWhenBlocked()) {
       Strands.allowConcurrency(main);
     }

@@ -21,6 +21,12 @@ final class Agenda {
     return first.isEmpty() || first.peek().dueNanos() > endNanos ? null : first.poll();
   }
 
+  /** Returns whether a task is due by a time. */
+  boolean hasUntil(long endNanos) {
+    return !soon.isEmpty() && soon.peek().dueNanos() <= endNanos
+        || !later.isEmpty() && later.peek().dueNanos() <= endNanos;
+  }
+
   void clear() {
     soon.clear();
     later.clear();

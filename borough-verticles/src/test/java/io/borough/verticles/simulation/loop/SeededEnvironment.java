@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -86,6 +87,27 @@ record SeededEnvironment(Life life, RandomGenerator random) implements Environme
   @Override
   public ExecutorService newBlockingPool(String name, int threads) {
     return newPool(name, threads, threads);
+  }
+
+  @Override
+  public void startVirtualThread(Runnable work) {
+    life.world().threads().start(life, work);
+  }
+
+  @Override
+  public CountDownLatch newLatch() {
+    return life.world().threads().newLatch();
+  }
+
+  @Override
+  public void beforeTask() {
+    life.world().threads().takeTime();
+  }
+
+  /** A monitor would find nothing: time passes only while every thread has ended, or waits with Borough's knowledge. */
+  @Override
+  public boolean allowsThreadMonitor() {
+    return false;
   }
 
   @Override

@@ -18,6 +18,7 @@ public final class Trace {
   private final LongSupplier nanos;
   private final Deque<Line> lines = new ArrayDeque<>();
   private long digest;
+  private boolean ended;
 
   private record Line(long nanos, String who, String text) {
     @Override
@@ -39,6 +40,9 @@ public final class Trace {
 
   /** Adds a line that is no part of the digest, such as a line of a node's log. */
   public void note(String who, String text) {
+    if (ended) {
+      return;
+    }
     if (lines.size() == KEPT_LINES) {
       lines.removeFirst();
     }
@@ -47,7 +51,14 @@ public final class Trace {
 
   /** Adds a value to the digest alone. */
   public void mix(long value) {
-    digest = Long.rotateLeft((digest ^ value) * 0x9E3779B97F4A7C15L, 29) + 1;
+    if (!ended) {
+      digest = Long.rotateLeft((digest ^ value) * 0x9E3779B97F4A7C15L, 29) + 1;
+    }
+  }
+
+  /** Ignores all further events, which come from threads that are being ended. */
+  void end() {
+    ended = true;
   }
 
   /** Returns a text that is equal for equal runs. */

@@ -6,6 +6,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.impl.VertxThread;
 import io.vertx.core.impl.deployment.DefaultDeploymentManager;
 import io.vertx.core.impl.transports.NioTransport;
@@ -13,6 +14,7 @@ import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxBootstrap;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.WorkerPool;
 import io.vertx.core.internal.deployment.DeploymentContext;
 import io.vertx.core.spi.VertxThreadFactory;
 import java.lang.reflect.Field;
@@ -26,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 final class VirtualVertx extends NioTransport implements VertxThreadFactory {
   private static final Field DEPLOYING = field(DefaultDeploymentManager.class, "deploying");
   private static final Field HOOKS = field(CloseFuture.class, "children");
+  private static final Field VIRTUAL_THREADS = field(VertxImpl.class, "virtualThreadWorkerPool");
 
   private final Life life;
 
@@ -35,8 +38,8 @@ final class VirtualVertx extends NioTransport implements VertxThreadFactory {
 
   static Vertx of(Life life) {
     VirtualVertx threads = new VirtualVertx(life);
-    Vertx vertx = VertxBootstrap.create()
-        .options(new VertxOptions().setDisableTCCL(true).setFileSystemOptions(
+    Vertx vertx = VertxBootstrap.create() // with a larger pool, a thread's id would choose its event loop
+        .options(new VertxOptions().setEventLoopPoolSize(1).setDisableTCCL(true).setFileSystemOptions(
             new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false)))
         .serviceProviders(List.of()).verticleFactories(List.of())
         .transport(threads).threadFactory(threads)
@@ -44,7 +47,22 @@ final class VirtualVertx extends NioTransport implements VertxThreadFactory {
             new VirtualWorkers(life, "vertx", maxSize == 1, Integer.MAX_VALUE))
         .init().vertx();
     ((VertxInternal) vertx).blockedThreadChecker().close(); // a real thread, which has nothing to watch
+    threads.replaceVirtualThreads(vertx);
     return vertx;
+  }
+
+  /** Vert.x has no option for the threads that start and stop a verticle on virtual threads. */
+  private void replaceVirtualThreads(Vertx vertx) {
+    try {
+      VIRTUAL_THREADS.set(vertx, new WorkerPool(new VirtualWorkers(life, "virtual", false, Integer.MAX_VALUE) {
+        @Override
+        public void execute(Runnable work) {
+          super.execute(() -> life.world().threads().run(life, work));
+        }
+      }, null));
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   @Override

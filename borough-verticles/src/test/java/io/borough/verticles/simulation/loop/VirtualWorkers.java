@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** A pool of worker threads whose tasks the world runs, each after a delay that the seed chooses. */
-final class VirtualWorkers extends AbstractExecutorService {
+class VirtualWorkers extends AbstractExecutorService {
   private static final long WORK_NANOS = 300_000;
 
   private final Life life;

@@ -16,7 +16,8 @@ import java.util.random.RandomGenerator;
  * The time, the randomness and the tasks of one simulated run. Time passes only within {@link #runFor},
  * {@link #runUntil} and {@link #await}, which throw an {@link AssertionError} once the run has {@link #fail failed}.
  *
- * <p>Thread: the one that creates it. A task from any other thread fails the run.
+ * <p>Thread: the one that creates it, or the one of its {@link SeededThreads} to which a task has handed the baton. A
+ * task from any other thread fails the run.
  */
 public final class World implements AutoCloseable {
   /** More tasks than this at one instant are taken to be a loop without an end. */
@@ -27,6 +28,7 @@ public final class World implements AutoCloseable {
   private final SplittableRandom random;
   private final Trace trace = new Trace(this::nanos);
   private final Agenda tasks = new Agenda();
+  private final SeededThreads threads = new SeededThreads(this);
   private final List<Life> lives = new ArrayList<>();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final List<VirtualLoop> preempted = new ArrayList<>(); // their tasks are half done, one within the other
@@ -36,6 +38,7 @@ public final class World implements AutoCloseable {
   private boolean even;
   private Preemption preemption; // null when every task runs to its end
   private long nanos;
+  private long limitNanos; // of the script's wait
   private long taskCount;
   private long handOvers;
   private int tasksAtOnce;
@@ -54,6 +57,11 @@ public final class World implements AutoCloseable {
   public World(long seed) {
     this.seed = seed;
     this.random = new SplittableRandom(seed);
+  }
+
+  /** Returns the thread that has created the world for which the calling thread works, or else the calling thread. */
+  public static Thread ownerOfCaller() {
+    return SeededThreads.ownerOfCaller();
   }
 
   public long seed() {
@@ -96,7 +104,7 @@ public final class World implements AutoCloseable {
 
   /** Returns the life whose task runs on the calling thread now, or null. */
   public Life current() {
-    return running == null || Thread.currentThread() != owner ? null : running.life();
+    return running == null || !threads.callerHasBaton() ? null : running.life();
   }
 
   /** Runs work of no life after a delay. Work that is due at the same time runs in the order of the calls. */
@@ -178,6 +186,7 @@ public final class World implements AutoCloseable {
   }
 
   private boolean runTasks(BooleanSupplier condition, long endNanos) {
+    limitNanos = endNanos;
     while (failure.get() == null) {
       if (condition.getAsBoolean()) {
         return true;
@@ -226,19 +235,25 @@ public final class World implements AutoCloseable {
     return running == null ? null : running.loop();
   }
 
-  /** Kills all lives. The trace stays readable. */
+  /** Kills all lives, and ends their threads. The trace stays readable. */
   @Override
   public void close() {
     lives.forEach(Life::kill);
     lives.clear();
+    trace.end();
+    threads.close();
     tasks.clear();
+  }
+
+  SeededThreads threads() {
+    return threads;
   }
 
   void schedule(long dueNanos, Life life, VirtualLoop loop, Runnable work) {
     if (life != null && !life.isAlive()) {
       return;
     }
-    if (Thread.currentThread() != owner) {
+    if (!threads.callerHasBaton()) {
       fail(new IllegalStateException("the thread " + Thread.currentThread().getName() + " has handed in a task"));
     } else {
       tasks.add(new Task(dueNanos, taskCount++, life, loop, work), nanos);
@@ -282,6 +297,13 @@ public final class World implements AutoCloseable {
   /** Lets time pass within a task. No other task runs meanwhile, as if all machines stalled. */
   void stall(long stallNanos) {
     nanos += stallNanos;
+  }
+
+  /** Lets time pass within a task unless another task is due by then, and returns whether it has passed. */
+  boolean skip(long skipNanos) {
+    boolean isFree = failure.get() == null && nanos + skipNanos <= limitNanos && !tasks.hasUntil(nanos + skipNanos);
+    nanos += isFree ? skipNanos : 0;
+    return isFree;
   }
 
   boolean runs(VirtualLoop loop, Thread thread) {
