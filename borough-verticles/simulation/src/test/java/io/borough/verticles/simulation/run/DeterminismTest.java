@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.testing.Seeds;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,6 +29,16 @@ class DeterminismTest {
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aSeedGivesTheSameTraceInAnotherJvm() throws ExecutionException, InterruptedException {
     compare(SeedSearchTest.COVERING);
+  }
+
+  @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void blockingServicesPassAndGiveTheSameTraceInTwoJvms() throws IOException, InterruptedException {
+    List<String> flags = List.of("-Dborough.workloads=BlockingCounts");
+    List<String> runs = ForkedRuns.of(List.of(), flags, List.of(1L, 2L));
+
+    assertThat(runs).noneMatch(run -> run.contains(ForkedRuns.FAILS)).hasSize(2);
+    assertThat(ForkedRuns.of(List.of(), flags, List.of(2L))).containsExactly(runs.getLast());
   }
 
   @Test

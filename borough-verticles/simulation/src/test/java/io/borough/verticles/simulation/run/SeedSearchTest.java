@@ -86,7 +86,7 @@ class SeedSearchTest {
   /** Adds aimed seeds to some runs until nothing is unreached. Chosen workloads cannot reach everything. */
   private static Reach reachEverything(List<RandomRun> fixed) throws InterruptedException {
     Set<String> wanted = Reach.all();
-    wanted.remove("workload Families"); // only negative seeds have it
+    wanted.removeAll(List.of("workload Families", "workload BlockingCounts")); // only negative seeds have them
     assertThat(wanted).as("the probes").containsAll(Aims.NEEDS.keySet());
     Reach reach = new Reach(System.getProperty("borough.workloads") == null ? aimAt(wanted, fixed) : fixed);
     System.out.println(reach.table());

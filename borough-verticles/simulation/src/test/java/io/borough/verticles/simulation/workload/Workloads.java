@@ -1,6 +1,7 @@
 package io.borough.verticles.simulation.workload;
 
 import io.borough.verticles.simulation.loop.Choices;
+import io.borough.verticles.simulation.workload.actor.BlockingCounts;
 import io.borough.verticles.simulation.workload.actor.Circles;
 import io.borough.verticles.simulation.workload.actor.Counts;
 import io.borough.verticles.simulation.workload.actor.Crowds;
@@ -56,6 +57,7 @@ public final class Workloads {
     return List.of(
         new Backups(),
         new Blobs(),
+        new BlockingCounts(),
         new BulkStreams(),
         new Bursts(),
         new Checkouts(),
@@ -101,7 +103,8 @@ public final class Workloads {
   /**
    * Returns the workloads that a seed turns on, or those that {@code -Dborough.workloads} names. Most runs have few,
    * so that some shards are idle, and no common event hides a rare one. {@link Families} keeps all shards busy and
-   * always needs a restore, so it has the negative seeds and no others.
+   * always needs a restore, so it has the negative seeds and no others. Only some of those have
+   * {@link BlockingCounts}, whose threads cost real time.
    */
   public static List<Workload> choose(Choices choices, List<Workload> offered) {
     if (ONLY != null) {
@@ -110,7 +113,7 @@ public final class Workloads {
     double share = choices.oneOf("the share of workloads", List.of(0.15, 0.25, 0.25, 0.5));
     return offered.stream()
         .filter(each -> each instanceof Families ? choices.seed() < 0 : choices.isOn("workload " + each.name(), share))
-        .toList();
+        .filter(each -> !(each instanceof BlockingCounts) || choices.seed() < 0).toList();
   }
 
   /** Returns the workloads that have some names. */

@@ -1,7 +1,5 @@
 package io.borough.verticles.simulation.workload.actor;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.borough.Borough;
 import io.borough.Page;
 import io.borough.ServiceActor;
@@ -9,33 +7,19 @@ import io.borough.Shared;
 import io.borough.Table;
 import io.borough.Value;
 import io.borough.options.ActorOptions;
-import io.borough.verticles.kit.history.History;
-import io.borough.verticles.kit.history.Linearizability;
-import io.borough.verticles.kit.history.Operation;
-import io.borough.verticles.kit.history.Operation.Kind;
-import io.borough.verticles.simulation.workload.Outcomes;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
- * Actors count in a declared value, which their nodes cache, and some turns last longer than an election. Each
- * increment takes effect once and gets its own count as the reply, and increments and reads are linearizable.
+ * Actors count in a declared value, which their nodes cache, and some turns last longer than an election. Their
+ * calls pass the checks of {@link Increments}.
  */
 public final class Counts implements Workload {
 
-  private static final int COUNTERS = 3;
-
-  private final Outcomes outcomes = new Outcomes();
-  private final History history = new History(); // a count is named by the id of the increment that has reached it
-  private final Map<Long, Tally> replies = new TreeMap<>();
+  private final Increments increments = new Increments();
 
   /** A count, and the id of the increment that has reached it. */
   public record Tally(int count, String id) {}
@@ -86,40 +70,19 @@ public final class Counts implements Workload {
   @Override
   public void start(Users users) {
     users.repeat("increment", 120, (node, id) -> {
-      String name = choose(users);
+      String name = "count/" + increments.choose(users);
       long sleepMs = users.random().nextInt(20) == 0 ? users.random().nextInt(3_000) : 0;
-      return history.write(name, Kind.PUT, null, Long.toString(id), () ->
-          outcomes.note(id, node.service(Counter.class, name, users.deadline()).increment(id, sleepMs))
-              .map(before -> replies.put(id, before)).map(true)).map(done -> name + " had " + replies.get(id));
+      return increments.increment(name, id,
+          () -> node.service(Counter.class, name, users.deadline()).increment(id, sleepMs));
     });
     users.repeat("count", 100, (node, id) -> {
-      String name = choose(users);
-      return history.read(name, node.service(Counter.class, name)::get, Tally::id).map(seen -> name + " has " + seen);
+      String name = "count/" + increments.choose(users);
+      return increments.read(name, node.service(Counter.class, name)::get);
     });
-  }
-
-  /** Moves on to new counters, so that the increments of each fit into one page. */
-  private String choose(Users users) {
-    return "count/" + (replies.size() / 200 + users.random().nextInt(COUNTERS));
   }
 
   @Override
   public String verify(Users users) {
-    List<Long> found = new ArrayList<>();
-    Map<Long, Tally> replaced = new HashMap<>();
-    history.operations().stream().map(Operation::key).distinct().forEach(name -> {
-      Tally tally = new Tally(0, null);
-      for (long id : users.await(node -> node.service(Counter.class, name).increments())) {
-        found.add(id);
-        replaced.put(id, tally);
-        tally = new Tally(tally.count() + 1, Long.toString(id));
-      }
-    });
-    outcomes.check("increments", found);
-    replies.forEach((id, reply) -> assertThat(reply).as("the reply to increment %d", id).isEqualTo(replaced.get(id)));
-    Linearizability.require(history.operations().stream().flatMap(each -> each.kind() == Kind.READ ? Stream.of(each)
-        : Stream.ofNullable(replaced.get(Long.valueOf(each.value()))).map(before -> new Operation(each.key(),
-            Kind.COMPARE, before.id(), each.value(), true, each.invoked(), each.returned()))).toList());
-    return found.size() + " increments among " + history.operations().size() + " operations";
+    return increments.verify(name -> users.await(node -> node.service(Counter.class, name).increments()));
   }
 }
