@@ -244,6 +244,7 @@ class ArchitectureTest {
     String allowed = String.join("|",
         "Ticker", "NodeClock", // their SYSTEM constants
         "EventLoopWatchdog", "LogLimiter", // a thread blocks, and a disk fills, in real time
+        "ThreadMonitor", // it samples real threads, for all nodes of the JVM
         "ReplicaHealth", "SerializedRequests", "VoterElection", // they wait for Ratis, which runs in real time
         "ClockAndIds", // a lease's holder has only the public API
         "PartialSnapshots", "WebTokens"); // they compare the times of files and of tokens, which others have set
@@ -407,6 +408,7 @@ class ArchitectureTest {
         .filteredOn(name -> !name.startsWith("impl.invariant.")) // either jar may assert
         .containsExactlyInAnyOrder(
             "impl.async.Strands", "impl.async.SharedThread", // users open io.vertx.core.impl to this jar's module only
+            "impl.async.ThreadMonitor", // it samples each SharedThread
             "impl.message.feed.ChangeWriter", // it shares a private format with ChangeReader
             "impl.http.feed.StateResponse", // it shares the private framing of feeds
             "impl.encoding.ContentTypes", // the compiler copies its constants
