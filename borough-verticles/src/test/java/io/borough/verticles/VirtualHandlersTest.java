@@ -276,6 +276,21 @@ class VirtualHandlersTest {
   }
 
   @Test
+  void aCallbackThatComputesPastItsDeadlineIsInterruptedAndLeftBehind() {
+    serve(Way.VERTX, (_, body) -> vertx.timer(1).compose(_ -> hang(body, () -> {
+      while (testEnd.getCount() > 0) {
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+      }
+      return null;
+    })));
+    askBriefly("spins");
+    awaitEvents("spins interrupted");
+    assertThat(await(ask("ping"))).isEqualTo("pong");
+  }
+
+  @Test
   void aNodeStopsAlthoughARequestHangs(@TempDir Path own) {
     Borough node = Borough.create(DeployedHandlersTest.options(own));
     await(node.start(() -> node.deploy(() -> new Handler((_, body) -> ignoreInterrupts(body)),
@@ -299,10 +314,38 @@ class VirtualHandlersTest {
         vertx.timer(20).await();
         return reply(found + " " + body.equals(USER.get()));
       } finally {
-        USER.remove();
+        if (body.length() > 1) { // the first ten forget it
+          USER.remove();
+        }
       }
     });
     assertThat(askAll(numbers(100))).containsOnly("null true");
+  }
+
+  @Test
+  void aVerticleThatReadsAStreamAndBlocksForLongGetsAllItemsInOrder() {
+    Channel<String> items = Channel.create();
+    List<String> seen = new CopyOnWriteArrayList<>();
+    deploy(Way.VERTX, () -> new Handler(null) {
+      @Override
+      public Future<?> start() {
+        items.reader().endHandler(_ -> events.add("end")).handler(item -> {
+          if (item.equals("0")) {
+            vertx.runOnContext(_ -> events.add("beside"));
+            block("reader");
+          }
+          seen.add(item);
+        });
+        return Future.succeededFuture();
+      }
+    });
+    items.write("0");
+    awaitEvents("beside");
+    numbers(200).stream().skip(1).forEach(items::write);
+    testEnd.countDown();
+    items.end();
+    awaitEvents("end");
+    assertThat(seen).isEqualTo(numbers(200));
   }
 
   @ParameterizedTest
