@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * {@code stop} need not call these methods. {@link Borough#deploy} deploys a handler on one node, also without a
  * pattern.
  *
+ * <p>On virtual threads an instance runs one piece of code at a time, until that awaits or blocks. A thread that has
+ * blocked continues beside the others, so <b>state that is used around a blocking call must be thread-safe</b>.
+ *
  * <p><b>A handler's reads and writes are not atomic.</b> Its requests run side by side, so a get and then a put can
  * overwrite another request's write. To change what was read, write a {@link ServiceActor}, or use a transaction.
  *
@@ -82,10 +85,10 @@ public abstract class RequestVerticle extends VerticleBase {
    *
    * <p>At the deadline of a request its caller gets {@code TIMEOUT}. A handler that was not called by then is not
    * called. One second after the deadline the request no longer counts as open, its streams are reset, and a reply is
-   * dropped with its streams. The handler itself is not stopped: its writes are applied as long as this node leads the
-   * shard in the term in which the request began (see {@link Request#partition()} for splits), and are refused after
-   * that. So a handler that may take long needs a time limit of its own, or requests with a deadline that is long
-   * enough.
+   * dropped with its streams. A virtual thread that blocks or awaits in the request is then interrupted. Otherwise the
+   * handler is not stopped: its writes are applied as long as this node leads the shard in the term in which the
+   * request began (see {@link Request#partition()} for splits), and are refused after that. So a handler that may take
+   * long needs a time limit of its own, or requests with a deadline that is long enough.
    *
    * @param request the payload, with the partition that it is for
    * @return the reply; a future of null is a reply without a body; a null future is {@code HANDLER_FAILED}

@@ -407,8 +407,6 @@ class ArchitectureTest {
     assertThat(imports.keySet()).filteredOn(name -> !reached.contains(name))
         .filteredOn(name -> !name.startsWith("impl.invariant.")) // either jar may assert
         .containsExactlyInAnyOrder(
-            "impl.async.Strands", "impl.async.SharedThread", // users open io.vertx.core.impl to this jar's module only
-            "impl.async.ThreadMonitor", // it samples each SharedThread
             "impl.message.feed.ChangeWriter", // it shares a private format with ChangeReader
             "impl.http.feed.StateResponse", // it shares the private framing of feeds
             "impl.encoding.ContentTypes", // the compiler copies its constants

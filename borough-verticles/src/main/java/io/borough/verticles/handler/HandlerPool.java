@@ -4,6 +4,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.HandlerStrands;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StatusMessages.HandlerFigures;
 import io.borough.verticles.admission.CallScheduler;
@@ -158,6 +159,7 @@ public final class HandlerPool {
   static final class Instance {
     private final String name;
     private final Context context;
+    private final HandlerStrands strands; // null unless the handler runs on virtual threads
     private final Function<Request, Future<Payload>> handler;
     private final RequestLimit limit;
     private final CallScheduler scheduler;
@@ -176,14 +178,20 @@ public final class HandlerPool {
       this.takesRequests = takesRequests;
       this.name = name;
       this.context = Contexts.snapshot(context);
+      this.strands = HandlerStrands.of(context);
       this.handler = handler;
       this.limit = limit;
       this.open = limit.newCount();
       this.streams = new InstanceStreams(ticker.environment());
-      this.scheduler = new CallScheduler(context, ticker, limit.perInstance());
+      this.scheduler = new CallScheduler(strands != null ? strands.main() : context, ticker, limit.perInstance());
     }
 
-    /** Returns the scheduler, which belongs to the handler's context. */
+    /** Returns the strands on which the handler runs, or null. */
+    HandlerStrands strands() {
+      return strands;
+    }
+
+    /** Returns the scheduler, which belongs to the handler's context, or to the main one of its strands. */
     CallScheduler scheduler() {
       return scheduler;
     }
@@ -203,9 +211,9 @@ public final class HandlerPool {
       return posted > 0;
     }
 
-    /** Runs a task on the handler's context, unless that has ended. */
+    /** Runs a task on the scheduler's context, unless that has ended. */
     void run(Runnable task) {
-      CallerContext.run(context, task);
+      CallerContext.run(strands != null ? strands.main() : context, task);
     }
 
     /** Returns the name of the handler's class. */
@@ -243,7 +251,7 @@ public final class HandlerPool {
 
     /** Returns a context for one request. It begins with the locals that the verticle has set while it started. */
     Context newContext() {
-      return Contexts.copy(context);
+      return strands != null ? strands.newRequest(context) : Contexts.copy(context);
     }
 
     private boolean hasRoom(int own, int partitions) {

@@ -10,6 +10,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.client.Callers;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.call.LeaderWatch;
@@ -133,7 +134,13 @@ final class HandlerRunner {
     runs.taken(inbound.message().repeat(), instance);
     try {
       Context context = instance.newContext();
-      context.runOnContext(ready -> new Arrival(opened, leader, context).admit(passes));
+      if (instance.strands() == null) {
+        context.runOnContext(ready -> new Arrival(opened, leader, context, null).admit(passes));
+      } else {
+        opened.setStrand(new RequestStrand(context));
+        Future<Void> earlier = runs.follow(inbound.message().repeat(), opened.strand().passed());
+        instance.run(() -> new Arrival(opened, leader, context, earlier).admit(passes));
+      }
     } catch (RejectedExecutionException e) { // its verticle is being undeployed, and was not called
       end(opened, ErrorCode.UNAVAILABLE.failure("the handler has just been undeployed", e));
     }
@@ -145,17 +152,19 @@ final class HandlerRunner {
     requests.stop();
   }
 
-  /** A request that has reached its handler's context, until its call begins. Thread: that context. */
+  /** A request that has reached its handler's context, until its call begins. Thread: the scheduler's. */
   private final class Arrival implements CallScheduler.Waiter {
     private final OpenRequest request;
     private final LeaderHint leader;
     private final Context own;
+    private final Future<Void> earlier; // what a send on a strand waits for; or null
     private final CallScheduler scheduler;
 
-    Arrival(OpenRequest request, LeaderHint leader, Context own) {
+    Arrival(OpenRequest request, LeaderHint leader, Context own, Future<Void> earlier) {
       this.request = request;
       this.leader = leader;
       this.own = own;
+      this.earlier = earlier;
       this.scheduler = request.instance().scheduler();
     }
 
@@ -166,8 +175,8 @@ final class HandlerRunner {
         end(request, refusal);
       } else if (!passesLine && !scheduler.mayBegin(this)) {
         scheduler.join(this);
-      } else if (request.instance().hasPosted()) {
-        beginLater(); // behind the requests that have left the line
+      } else if (request.strand() != null || request.instance().hasPosted()) {
+        beginLater(); // on its own strand, or behind the requests that have left the line
       } else if (begin()) {
         handle(request, leader);
       }
@@ -180,7 +189,13 @@ final class HandlerRunner {
     }
 
     private void beginLater() {
-      if (begin() && !request.instance().post(own, () -> handle(request, leader))) {
+      if (!begin()) {
+        return;
+      }
+      if (request.strand() != null) {
+        Deadline deadline = new Deadline(request.inbound().ticker(), request.inbound().deadlineNanos());
+        request.strand().call(earlier, deadline, () -> handle(request, leader));
+      } else if (!request.instance().post(own, () -> handle(request, leader))) {
         end(request, ErrorCode.UNAVAILABLE.failure("the handler has just been undeployed"));
       }
     }
@@ -254,9 +269,9 @@ final class HandlerRunner {
         ((PayloadValue) payload).setAnswerHost(new AnswerHost(Vertx.currentContext(), maxBytes, answeredBatches));
       }
       request.streams().failOnThrow(Vertx.currentContext(), new ThrowingCall(request, local));
-      request.scheduled().enter(true);
+      request.enter();
       Future<Payload> answer = call(request, local);
-      request.scheduled().exit();
+      request.exit();
       answer.onComplete(reply -> {
         local.end();
         request.instance().streams().beforeEnd();
@@ -391,6 +406,9 @@ final class HandlerRunner {
 
   private void end(OpenRequest request, BoroughException failure) {
     runs.refused(request.message().repeat());
+    if (request.strand() != null) {
+      request.strand().pass();
+    }
     if (requests.end(request)) {
       request.inbound().fail(failure);
     }
@@ -411,6 +429,9 @@ final class HandlerRunner {
       }
       if (local.served != null) {
         local.served.replies(payload.streamNames());
+      }
+      if (request.strand() != null && !keepsReading) {
+        request.strand().follow(streams.sent());
       }
       request.forecast().replied(reply.heldBytes(), budget);
       request.report(null);

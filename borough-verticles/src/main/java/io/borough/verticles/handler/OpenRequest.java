@@ -4,6 +4,7 @@ import io.borough.Channel;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Strands;
 import io.borough.impl.client.exchange.ExchangeHeader;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.intercept.ServedCall;
@@ -37,6 +38,7 @@ final class OpenRequest implements InstanceStreams.Call {
   private final long beganNanos;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
   private volatile CallScheduler.Call scheduled; // null until the call begins
+  private volatile RequestStrand strand; // null unless the handler runs on virtual threads
   private volatile ServedCall served; // null without a tracer and interceptors
   private volatile List<RequestChannel> channels = List.of();
   private boolean orphaned; // belongs to the dispatcher
@@ -91,8 +93,31 @@ final class OpenRequest implements InstanceStreams.Call {
     }
   }
 
-  CallScheduler.Call scheduled() {
-    return scheduled;
+  /** Tells the scheduler that the handler is called. Thread: the request's context. */
+  void enter() {
+    if (strand == null) {
+      scheduled.enter(true);
+    } else {
+      Strands.runOnMain(instance.strands().main(), () -> scheduled.enter(true));
+    }
+  }
+
+  /** Tells the scheduler that the handler has returned. Thread: the request's context. */
+  void exit() {
+    if (strand == null) {
+      scheduled.exit();
+    } else {
+      Strands.runOnMain(instance.strands().main(), scheduled::exit);
+    }
+  }
+
+  void setStrand(RequestStrand own) {
+    strand = own;
+  }
+
+  /** Returns the request's strand, or null unless its handler runs on virtual threads. */
+  RequestStrand strand() {
+    return strand;
   }
 
   HandlerPool.Instance instance() {
@@ -191,12 +216,15 @@ final class OpenRequest implements InstanceStreams.Call {
     return setEnded() != State.ENDED;
   }
 
-  /** Ends the request; if its handler was called, its streams fail on both sides. Returns the state before. */
+  /** Ends the request; if its handler was called, its streams fail and its strand is interrupted. */
   Overdue endOverdue(BoroughException late) {
     State before = setEnded();
     if (before == State.CALLED) {
       streams.abandon(late);
       revokeChannels();
+      if (strand != null) {
+        strand.giveUp();
+      }
     }
     return before == State.ENDED ? Overdue.ENDED : before == State.CALLED ? Overdue.CALLED : Overdue.WAITING;
   }

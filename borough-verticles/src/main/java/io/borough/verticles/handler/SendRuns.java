@@ -3,6 +3,7 @@ package io.borough.verticles.handler;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.message.HandlerMessages.RunPlace;
+import io.vertx.core.Future;
 import java.lang.ref.WeakReference;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,6 +25,7 @@ final class SendRuns {
   private static final class Run {
     private final RunPlace first;
     private WeakReference<HandlerPool.Instance> instance; // a run is remembered beyond an undeployment
+    private Future<Void> passed = Future.succeededFuture(); // of its last request on a strand
     private long taken;
     private long firstRefused = Long.MAX_VALUE; // of the requests that were taken
 
@@ -82,6 +84,27 @@ final class SendRuns {
           runs.remove(runs.keySet().iterator().next());
         }
       }
+    }
+  }
+
+  /**
+   * Puts a request that was just taken behind the former one of its run, because strands have no order once one blocks.
+   *
+   * @param passed completes when the next request may begin
+   * @return completes when this request may begin; null if it has no order
+   */
+  Future<Void> follow(RunPlace place, Future<Void> passed) {
+    if (place == null || !place.isOrdered()) {
+      return null;
+    }
+    synchronized (this) {
+      Run run = runOf(place);
+      if (run == null) {
+        return null;
+      }
+      Future<Void> earlier = run.passed;
+      run.passed = passed;
+      return earlier;
     }
   }
 

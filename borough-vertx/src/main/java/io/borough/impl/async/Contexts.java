@@ -123,9 +123,10 @@ public final class Contexts {
     return ((ContextInternal) context).nettyEventLoop();
   }
 
-  /** Returns the context of which this one is a duplicate, or else this one. */
+  /** Returns the context of which this one is a duplicate or a request's strand, or else this one. */
   public static Context original(Context context) {
-    return ((ContextInternal) context).unwrap();
+    HandlerStrands strands = HandlerStrands.of(context);
+    return strands != null ? strands.verticle() : ((ContextInternal) context).unwrap();
   }
 
   /** Returns a duplicate of a context: it runs its tasks as the context does, and has empty locals of its own. */
@@ -140,14 +141,17 @@ public final class Contexts {
 
   /** Returns a duplicate with the locals that a verticle's context has now, which {@link #copy} would leave out. */
   public static Context snapshot(Context verticle) {
-    Context sharing = duplicate(verticle);
-    ((VertxInternal) verticle.owner()).contextLocals().forEach(local -> share(local, verticle, sharing));
-    return copy(sharing);
+    return withLocals(verticle, verticle);
   }
 
   /** Returns a context as {@link #createLastingBeside} does, with the locals that the other one has now. */
   static Context copyToLasting(Context other) {
-    Context sharing = duplicate(createLastingBeside(other));
+    return withLocals(createLastingBeside(other), other);
+  }
+
+  /** Returns a duplicate of a context, with a copy of the locals that another one has now. */
+  static Context withLocals(Context context, Context other) {
+    Context sharing = duplicate(context);
     ((VertxInternal) other.owner()).contextLocals().forEach(local -> share(local, other, sharing));
     return copy(sharing);
   }

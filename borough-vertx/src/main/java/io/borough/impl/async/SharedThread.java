@@ -75,6 +75,9 @@ final class SharedThread {
     private final ArrayDeque<Task> held = new ArrayDeque<>(0); // behind the blocked task
     private Worker holder; // null unless a task has blocked
     private int suspensions;
+    private long maxHoldMs; // 0 when a blocked task holds the strand until it ends
+    private long holds; // so far
+    private Worker overdue; // has lost the strand after that time, and is still blocked; or null
 
     /** Runs a task later. It must not throw. */
     void execute(Runnable code) {
@@ -120,6 +123,71 @@ final class SharedThread {
       });
     }
 
+    SharedThread thread() {
+      return SharedThread.this;
+    }
+
+    /** Lets the strand go on beside a task that has been blocked for a time, and until that ends beside any other. */
+    void limitHolds(long ms) {
+      locked(() -> maxHoldMs = ms);
+    }
+
+    private void releaseLater(Worker worker) {
+      long hold = ++holds;
+      try {
+        timers.schedule(() -> locked(() -> {
+          if (holder == worker && holds == hold) {
+            overdue = overdue != null ? overdue : worker;
+            release(this);
+            if (current == null) {
+              advance(null);
+            }
+          }
+        }), overdue != null ? 0 : maxHoldMs, TimeUnit.MILLISECONDS);
+      } catch (RejectedExecutionException e) {
+        release(this); // Vert.x was closed
+      }
+    }
+
+    /** Counts the strand's task as blocked if it has computed for a while. */
+    void evict() {
+      locked(() -> {
+        if (current != null && current.strand == this && !current.onMain && taskSamples >= LATE_SAMPLES) {
+          block(current, false);
+          advance(null);
+        }
+      });
+    }
+
+    /** Makes a thread from elsewhere a task of this strand, and waits for its turn. Returns what ends that task. */
+    Runnable adopt() {
+      Worker self = new Worker();
+      self.strand = this;
+      own.set(self);
+      takeTurn();
+      return () -> {
+        own.remove();
+        locked(() -> leave(self, null));
+      };
+    }
+
+    /** Has a task of this strand that has blocked wait until it is the current one again. */
+    void rejoin() {
+      Worker self = own.get();
+      if (self != null && self.strand == this && self.isBlocked) {
+        takeTurn();
+      }
+    }
+
+    private void takeTurn() {
+      Suspension turn = new Suspension(null);
+      locked(() -> {
+        turn.worker.thread = null;
+        turn.enqueue();
+      });
+      turn.awaitTurn();
+    }
+
     /** Returns whether the strand's task was interrupted, and has not ended. */
     boolean isStuck() {
       lock();
@@ -156,7 +224,7 @@ final class SharedThread {
     private Call call; // that its task has begun, or null
     private ScheduledFuture<?> timer; // interrupts it while it is blocked or suspended
     private boolean used; // by another strand than the main one, whose code may have left thread-local values
-    private boolean isBlocked;
+    private volatile boolean isBlocked;
     private boolean isDoubted;
     private boolean wasAtLock; // at the last look
     private boolean interrupted;
@@ -366,6 +434,9 @@ final class SharedThread {
       worker.isBlocked = false;
       worker.interrupted = false;
       blocked.remove(worker);
+      if (worker.strand.overdue == worker) {
+        worker.strand.overdue = null;
+      }
       if (worker.strand.holder == worker) {
         release(worker.strand);
       }
@@ -526,6 +597,9 @@ final class SharedThread {
     worker.strand.holder = worker;
     worker.isBlocked = true;
     blocked.add(worker);
+    if (worker.strand.maxHoldMs > 0) {
+      worker.strand.releaseLater(worker);
+    }
     doubt(worker.strand);
     if (interruptsNow) {
       worker.interrupt();
@@ -590,12 +664,17 @@ final class SharedThread {
   void close(Runnable ended) {
     allowConcurrency();
     whenIdle(CLOSE_MS, () -> {
-      locked(() -> {
-        closed = true;
-        blocked.forEach(Worker::interrupt);
-        List.copyOf(suspended).forEach(Suspension::resume);
-      });
+      abort();
       whenIdle(INTERRUPTED_MS, ended);
+    });
+  }
+
+  /** Does as {@link #close}, and waits for nothing. */
+  void abort() {
+    locked(() -> {
+      closed = true;
+      blocked.forEach(Worker::interrupt);
+      List.copyOf(suspended).forEach(Suspension::resume);
     });
   }
 

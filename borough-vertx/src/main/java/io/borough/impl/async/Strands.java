@@ -143,6 +143,10 @@ public final class Strands {
     return closed.future();
   }
 
+  static SharedThread.Strand strandOf(Context context) {
+    return executorOf(context).strand;
+  }
+
   private static StrandExecutor executorOf(Context context) {
     return context instanceof ContextInternal any && any.executor() instanceof StrandExecutor known ? known : null;
   }

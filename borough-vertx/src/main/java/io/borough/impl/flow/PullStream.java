@@ -8,6 +8,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.HandlerStrands;
 import io.borough.impl.async.SerialRunner;
 import io.borough.impl.error.Failures;
 import io.borough.impl.log.EscapingLog;
@@ -206,7 +207,11 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
       reader.handle(element);
     } else {
       Contexts.call(context, () -> {
-        reader.handle(element); // may wait on a virtual thread: other tasks then find the stream delivering
+        try {
+          reader.handle(element); // may wait on a virtual thread: other tasks then find the stream delivering
+        } finally {
+          HandlerStrands.rejoin(context);
+        }
         return null;
       });
     }

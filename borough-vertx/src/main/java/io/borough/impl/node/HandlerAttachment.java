@@ -6,6 +6,8 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.HandlerStrands;
+import io.borough.impl.async.Strands;
 import io.borough.impl.error.Failures;
 import io.borough.impl.log.EscapingLog;
 import io.vertx.core.Context;
@@ -54,6 +56,7 @@ public final class HandlerAttachment {
 
   /** Notes that a node deploys the handler itself, on this context. Returns the handler's own pattern, or null. */
   public static String claim(RequestVerticle handler, Context context) {
+    moveToStrands(context);
     context.put(HandlerAttachment.class, Boolean.TRUE); // also for the handlers to which this one delegates
     HandlerAttachment own = access.apply(handler);
     WITH_OWN_INIT.remove(own);
@@ -95,11 +98,23 @@ public final class HandlerAttachment {
           + " the constructor of RequestVerticle, or set " + PATTERN_KEY + " in its configuration, or deploy it by"
           + " Borough.deploy");
     }
+    moveToStrands(context);
     boolean isNodeExpected = DeployedNode.isExpected(); // read first: a node that ends this is there already
     Future<Void> found = DeployedHandlers.of(context.owner()).add(served, handler, context);
     serving = found.isComplete() ? found
         : awaitNode(context, found, isNodeExpected).onFailure(cause -> giveUp(context, cause));
     return serving;
+  }
+
+  /** Does nothing unless the handler runs on virtual threads. Its {@code stop} need not wait for code that spins. */
+  private static void moveToStrands(Context context) {
+    HandlerStrands strands = HandlerStrands.takeOver(context);
+    if (strands != null) {
+      VerticleHooks.beforeStop(context, () -> {
+        Strands.allowConcurrency(strands.main());
+        return Future.succeededFuture();
+      });
+    }
   }
 
   private String patternIn(Context context) {

@@ -44,8 +44,11 @@ public enum VertxMember {
   // A Vert.x does not return its options.
   BUS_OPTIONS("eventbus.impl.clustered.ClusteredEventBus", "options",
       "a node with certificates needs sockets, and no node says when the event bus is slow to notice a lost host"),
+  // A deployment takes no executor.
+  CONTEXT_EXECUTOR("impl.ContextImpl", "executor", "a request that blocks its virtual thread stops its handler"),
   // Contexts share either all of their state and their tasks, or nothing.
   CONTEXT_DATA("impl.ContextImpl", "data", "actors on virtual threads do not share what Context.put stores"),
+  CONTEXT_CONFIG("impl.ContextImpl", "config", "a request on a virtual thread does not see changes of config()"),
   BLOCKING_TASKS("impl.ContextImpl", "executeBlockingTasks",
       "the ordered executeBlocking calls of actors on virtual threads overlap");
 

@@ -62,6 +62,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private volatile IdleDeadline deadline; // null without an idle timeout
   private volatile UnaryOperator<BoroughException> failureMapper = UnaryOperator.identity();
   private volatile Handler<Buffer> observer = frame -> { };
+  private volatile Runnable failureListener = () -> { };
   private volatile boolean awaitsSource; // there is credit, and nothing to send
   private volatile long awaitedNanos; // since when
 
@@ -260,6 +261,11 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   @Override
   public void watch(IdleDeadline next) {
     deadline = next;
+  }
+
+  @Override
+  public void onFailure(Runnable listener) {
+    failureListener = listener;
   }
 
   @Override
@@ -544,6 +550,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
 
   private void end(BoroughException failure) {
     assert isGone();
+    failureListener.run();
     Runnable ending = () -> {
       if (!isUnused()) {
         release(failure);

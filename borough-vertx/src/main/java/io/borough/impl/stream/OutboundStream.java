@@ -46,6 +46,12 @@ public interface OutboundStream {
   /** Reports the stream's progress to a deadline. Called before the reader knows the stream. */
   void watch(IdleDeadline deadline);
 
+  /**
+   * Sets what runs at once when the stream fails, on any thread: {@link #ended} waits for the stream's context. Called
+   * before the reader knows the stream.
+   */
+  void onFailure(Runnable listener);
+
   /** Shows each frame to an observer when it has been sent. Called before the reader knows the stream. */
   void observe(Handler<Buffer> observer);
 
