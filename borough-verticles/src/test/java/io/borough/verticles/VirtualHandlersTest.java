@@ -291,6 +291,25 @@ class VirtualHandlersTest {
   }
 
   @Test
+  void aRequestThatCatchesItsInterruptAndWaitsAgainIsInterruptedAgain() {
+    serve(Way.VERTX, (_, _) -> block("first").compose(_ -> suspend("second")));
+    askBriefly("retries");
+    awaitEvents("first interrupted", "second interrupted");
+  }
+
+  /** A call that is sent again keeps its place among those of one original context. */
+  @Test
+  void theCallsOfAllRequestsCountAsThoseOfOneCaller() {
+    deploy(Way.VERTX, () -> new Handler(null) {
+      @Override
+      protected Future<Payload> handle(Request request) {
+        return reply(Contexts.original(Vertx.currentContext()) == context);
+      }
+    });
+    assertThat(await(ask("a"))).isEqualTo("true");
+  }
+
+  @Test
   void aNodeStopsAlthoughARequestHangs(@TempDir Path own) {
     Borough node = Borough.create(DeployedHandlersTest.options(own));
     await(node.start(() -> node.deploy(() -> new Handler((_, body) -> ignoreInterrupts(body)),

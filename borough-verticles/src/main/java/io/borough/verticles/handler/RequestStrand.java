@@ -1,7 +1,6 @@
 package io.borough.verticles.handler;
 
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.HandlerStrands;
 import io.borough.impl.async.Strands;
@@ -10,8 +9,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The strand of a request whose handler runs on virtual threads. Its threads are interrupted when nobody waits for them
@@ -57,7 +54,8 @@ final class RequestStrand {
   /** Gives up when all streams of the reply have ended and one has failed. The handler gets time to notice that. */
   void follow(List<OutboundStream> reply) {
     if (!reply.isEmpty()) {
-      Future.join(reply.stream().map(RequestStrand::endOf).toList()).onFailure(_ -> giveUpLater());
+      Future.join(reply.stream().map(RequestStrand::endOf).toList())
+          .onFailure(_ -> HandlerStrands.giveUpAfter(context, OpenRequest.GRACE_MS));
     }
   }
 
@@ -66,14 +64,5 @@ final class RequestStrand {
     stream.onFailure(() -> end.tryFail("the stream has failed"));
     stream.ended().onComplete(_ -> end.tryComplete(), end::tryFail);
     return end.future();
-  }
-
-  /** A timer of the request's context would wait behind the blocked thread. */
-  private void giveUpLater() {
-    try {
-      Contexts.eventLoop(context).schedule(this::giveUp, OpenRequest.GRACE_MS, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) { // Vert.x was closed
-      giveUp();
-    }
   }
 }

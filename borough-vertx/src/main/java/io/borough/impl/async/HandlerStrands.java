@@ -7,6 +7,8 @@ import io.vertx.core.impl.WorkerExecutor;
 import io.vertx.core.impl.WorkerTaskQueue;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The {@link Strands} of one request handler on virtual threads: the main one for the node's code, one for each
@@ -19,6 +21,8 @@ import java.util.concurrent.Executor;
 public final class HandlerStrands {
   /** 1,000 ms: a consumer that calls a database keeps its order, and a request behind it keeps its deadline. */
   private static final long PATIENCE_MS = 1_000;
+  /** 3,000 ms: for a thread that has caught its interrupt to clean up. */
+  private static final long CLEANUP_MS = 3_000;
 
   private final ContextInternal verticle;
   private final Context main;
@@ -90,10 +94,26 @@ public final class HandlerStrands {
     return Contexts.withLocals(request, locals);
   }
 
-  /** Interrupts the threads of a request that await, have blocked or compute for long. */
+  /**
+   * Interrupts the threads of a request that await, have blocked or compute for long. Repeats that while there are any,
+   * because a thread may be between two waits now, or may catch its interrupt.
+   */
   public static void giveUp(Context request) {
-    Strands.strandOf(request).evict();
-    Strands.abandon(request, true);
+    SharedThread.Strand strand = Strands.strandOf(request);
+    if (strand.isBusy()) {
+      strand.evict();
+      Strands.abandon(request, true);
+      giveUpAfter(request, CLEANUP_MS);
+    }
+  }
+
+  /** Calls {@link #giveUp} after a time. A timer of the request's context would wait behind the blocked thread. */
+  public static void giveUpAfter(Context request, long delayMs) {
+    try {
+      Contexts.eventLoop(request).schedule(() -> giveUp(request), delayMs, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      // Vert.x was closed, and the undeployment has interrupted all threads
+    }
   }
 
   /** Passes everything to the executor of a strand. It has an empty queue, which Vert.x closes with the context. */

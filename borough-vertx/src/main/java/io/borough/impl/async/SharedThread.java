@@ -159,6 +159,16 @@ final class SharedThread {
       });
     }
 
+    /** Returns whether a task of this strand has begun, and has not ended. */
+    boolean isBusy() {
+      lock();
+      try {
+        return holder != null || suspensions > 0 || current != null && current.strand == this;
+      } finally {
+        lock.unlock();
+      }
+    }
+
     /** Makes a thread from elsewhere a task of this strand, and waits for its turn. Returns what ends that task. */
     Runnable adopt() {
       Worker self = new Worker();
