@@ -113,6 +113,11 @@ public final class Contexts {
     ((ContextInternal) context).removeCloseHook(hook);
   }
 
+  /** Runs a task, on any thread, when the context's close hooks have ended. */
+  static void afterCloseHooks(Context context, Runnable task) {
+    ((ContextInternal) context).closeFuture().future().onComplete(_ -> task.run());
+  }
+
   /** Returns whether the context has begun to run its close hooks. */
   public static boolean isClosed(Context context) {
     return ((ContextInternal) context).closeFuture().isClosed();

@@ -3,10 +3,6 @@ package io.borough.impl.async;
 import io.borough.impl.reflect.VertxMember;
 import io.vertx.core.Context;
 import io.vertx.core.ThreadingModel;
-import io.vertx.core.impl.WorkerExecutor;
-import io.vertx.core.impl.WorkerTaskQueue;
-import io.vertx.core.internal.ContextInternal;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -24,16 +20,14 @@ public final class HandlerStrands {
   /** 3,000 ms: for a thread that has caught its interrupt to clean up. */
   private static final long CLEANUP_MS = 3_000;
 
-  private final ContextInternal verticle;
+  private final Context verticle;
   private final Context main;
-  private final Context own; // only lends its strand to the verticle's context
   private final SharedThread.Strand strand;
 
-  private HandlerStrands(ContextInternal verticle) {
+  private HandlerStrands(Context verticle) {
     this.verticle = verticle;
     this.main = Strands.open(verticle, Long.MAX_VALUE); // a stream may rightly last for any time
-    this.own = Strands.beside(main);
-    this.strand = Strands.strandOf(own);
+    this.strand = Strands.strandOf(main).thread().new Strand();
   }
 
   /**
@@ -47,21 +41,15 @@ public final class HandlerStrands {
         || !VertxMember.CONTEXT_EXECUTOR.isUsable()) {
       return null;
     }
-    new HandlerStrands(((ContextInternal) context).unwrap()).replaceExecutor();
+    new HandlerStrands(Contexts.original(context)).replaceExecutor();
     return of(context);
   }
 
   private void replaceExecutor() {
-    Executor former = verticle.executor();
-    boolean withinTask = verticle.inThread();
     strand.limitHolds(PATIENCE_MS);
-    if (!VertxMember.CONTEXT_EXECUTOR.trySet(verticle, new OwnExecutor((ContextInternal) own))) {
-      return;
-    }
-    verticle.put(HandlerStrands.class, this);
-    verticle.closeFuture().future().onComplete(_ -> strand.thread().abort()); // as Vert.x does after the close hooks
-    if (withinTask) {
-      former.execute(strand.adopt()); // Vert.x's queue runs that when the caller's task has ended
+    if (Strands.moveVerticle(main, strand)) {
+      verticle.put(HandlerStrands.class, this);
+      Contexts.afterCloseHooks(verticle, strand.thread()::abort); // when Vert.x would interrupt its own threads
     }
   }
 
@@ -113,31 +101,6 @@ public final class HandlerStrands {
       Contexts.eventLoop(request).schedule(() -> giveUp(request), delayMs, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       // Vert.x was closed, and the undeployment has interrupted all threads
-    }
-  }
-
-  /** Passes everything to the executor of a strand. It has an empty queue, which Vert.x closes with the context. */
-  private static final class OwnExecutor extends WorkerExecutor {
-    private final WorkerExecutor strand;
-
-    OwnExecutor(ContextInternal own) {
-      super(own.workerPool(), new WorkerTaskQueue());
-      this.strand = (WorkerExecutor) own.executor();
-    }
-
-    @Override
-    public boolean inThread() {
-      return strand.inThread();
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      strand.execute(task);
-    }
-
-    @Override
-    public Execution currentExecution() {
-      return strand.currentExecution();
     }
   }
 }

@@ -143,6 +143,19 @@ public final class Strands {
     return closed.future();
   }
 
+  /** Moves the verticle's own context to a strand, with the calling task. Returns false if it cannot. */
+  static boolean moveVerticle(Context main, SharedThread.Strand strand) {
+    Strands strands = executorOf(main).strands();
+    Executor former = strands.verticle.executor();
+    boolean withinTask = strands.verticle.inThread();
+    WorkerTaskQueue unused = new WorkerTaskQueue(); // of its own, because Vert.x closes it with the context
+    boolean moved = VertxMember.CONTEXT_EXECUTOR.trySet(strands.verticle, strands.new StrandExecutor(strand, unused));
+    if (moved && withinTask) {
+      former.execute(strand.adopt()); // Vert.x's queue runs that when the calling task has ended
+    }
+    return moved;
+  }
+
   static SharedThread.Strand strandOf(Context context) {
     return executorOf(context).strand;
   }
@@ -167,7 +180,11 @@ public final class Strands {
     private final SharedThread.Strand strand;
 
     StrandExecutor(SharedThread.Strand strand) {
-      super(workers, UNUSED);
+      this(strand, UNUSED);
+    }
+
+    StrandExecutor(SharedThread.Strand strand, WorkerTaskQueue unused) {
+      super(workers, unused);
       this.strand = strand;
     }
 
