@@ -460,7 +460,7 @@ public interface Borough extends AutoCloseable {
    *
    * <p>A method that returns a future runs on an event loop of the node, and must not block. Any other method may
    * block and throw checked exceptions, and is started by {@link Turn#callBlockingTask} or {@link
-   * Turn#runBlockingTask}. Each of its attempts has a virtual thread, with the trace and with
+   * Turn#runBlockingTask}. Each of its attempts has a new platform thread, with the trace and with
    * the context class loader of the thread that calls this method. A timeout, the task's removal, the end of the
    * leadership and the node's stop interrupt that thread. The attempt counts towards {@code maxRunning} until it
    * returns.

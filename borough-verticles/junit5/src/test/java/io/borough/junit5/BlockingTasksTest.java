@@ -292,7 +292,7 @@ class BlockingTasksTest {
 
     assertThat(ledger.count().await()).isEqualTo(7);
     assertThat(ledger.log().await().split(";")).containsExactlyInAnyOrder("DECLINED 1", "on a loop: true",
-        "[ada, borough-task-Database.describe, true, true, true, 0]");
+        "[ada, borough-task-Database.describe, true, true, false, 0]");
   }
 
   @Test

@@ -89,9 +89,14 @@ public interface Environment {
     return pool;
   }
 
-  /** Returns virtual threads for the application's blocking code, of which the caller uses at most this many. */
+  /**
+   * Returns threads for the application's blocking code, of which the caller uses at most this many. They are platform
+   * threads, because Java does not preempt a virtual thread that computes. Each task gets a new one, so that it finds
+   * no thread-local value of another task.
+   */
   default ExecutorService newBlockingPool(String name, int threads) {
-    return Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("borough-" + name).factory());
+    return Executors.newThreadPerTaskExecutor(
+        Thread.ofPlatform().name("borough-" + name).daemon().inheritInheritableThreadLocals(false).factory());
   }
 
   /** Starts a virtual thread for the tasks of {@link Strands}. */
