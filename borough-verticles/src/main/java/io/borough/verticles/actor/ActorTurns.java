@@ -354,7 +354,7 @@ final class ActorTurns {
   private Future<Void> load(ActorCall call, OpenPipeline open, Load load) {
     deactivate(); // the actor of a load that was stopped
     ReadableData state = data.ofActivation(open.leader(), call.request(), open.pending());
-    Context own = Strands.beside(shared.context());
+    Context own = Strands.beside(shared.context(), state.partition());
     return call.runActivation(own, state, () -> {
       PartitionActor actor = shared.actors().get();
       // The supplier may have waited past the deadline, and then another actor may be active.

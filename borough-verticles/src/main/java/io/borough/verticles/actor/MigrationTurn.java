@@ -124,7 +124,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
   }
 
   private <T> Future<T> withActor(Function<Activation, Future<T>> run) {
-    Context strand = Strands.beside(shared.context());
+    Context strand = Strands.beside(shared.context(), partition);
     return call.run(strand, () -> Future.succeededFuture(shared.actors().get())).compose(actor -> {
       Activation own =
           new Activation(strand, shared.metrics(), partition, actor, pipeline.leader(), pipeline.directWrite(), 0);

@@ -42,7 +42,7 @@ final class ReadOnlyActor {
   /** Makes the actor within the time of the open turn. When that fails, reads wait for the first actor. */
   Future<Void> activate(TurnContext shared) {
     retain();
-    Context own = Strands.beside(shared.context());
+    Context own = Strands.beside(shared.context(), state.partition());
     return turn.<Void>run(own, () -> {
       PartitionActor actor = shared.actors().get();
       Activation made = Strands.callOnMain(own, () -> {

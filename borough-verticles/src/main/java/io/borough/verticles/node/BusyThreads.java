@@ -4,8 +4,6 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StatusMessages.BusyThread;
 import io.borough.impl.message.StatusMessages.ThreadWork;
-import io.borough.verticles.handler.DeploymentRegistry;
-import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.metrics.GaugeFamily;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
@@ -20,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,8 +34,7 @@ final class BusyThreads implements MetricSource {
   private final Machine machine;
   private final Ticker ticker;
   private final PartDeployer parts;
-  private final DeploymentRegistry registry;
-  private final HandlerPool handlers;
+  private final Consumer<BiConsumer<ThreadWork, Context>> instances;
   private final RocksStores stores;
   private final GaugeFamily percents =
       new GaugeFamily("borough.threads.busy.percent", "How much of a processor the busiest thread of a work uses");
@@ -47,15 +45,14 @@ final class BusyThreads implements MetricSource {
   /**
    * Creates a measurement without readings.
    *
-   * @param handlers those without a pattern
+   * @param instances passes on the context of each instance of the application's code
    */
-  BusyThreads(Machine machine, Ticker ticker, PartDeployer parts, DeploymentRegistry registry, HandlerPool handlers,
+  BusyThreads(Machine machine, Ticker ticker, PartDeployer parts, Consumer<BiConsumer<ThreadWork, Context>> instances,
       RocksStores stores) {
     this.machine = machine;
     this.ticker = ticker;
     this.parts = parts;
-    this.registry = registry;
-    this.handlers = handlers;
+    this.instances = instances;
     this.stores = stores;
   }
 
@@ -87,8 +84,7 @@ final class BusyThreads implements MetricSource {
         ofThread.accept(work, loop.threadProperties().id());
       }
     };
-    registry.forEachContext(ofContext);
-    handlers.contexts().forEach(context -> ofContext.accept(new ThreadWork(ThreadWork.HANDLERS, ""), context));
+    instances.accept(ofContext);
     parts.forEachContext(ofContext);
     stores.forEachApplier(
         (shard, thread) -> ofThread.accept(new ThreadWork(ThreadWork.APPLIER, shard.toString()), thread));

@@ -83,7 +83,7 @@ final class EventLoopWatchdog implements AutoCloseable {
     }
     try {
       afterPoll.run();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) { // the latter also when no thread can be created
       LOG.warn("The threads of this node were not measured", e);
     }
   }

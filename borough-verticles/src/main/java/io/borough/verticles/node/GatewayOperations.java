@@ -53,6 +53,7 @@ final class GatewayOperations implements GatewayNode {
   private final Supplier<RingVerticle> ring;
   private final BooleanSupplier stopping;
   private final Supplier<String> blockedLoop;
+  private final Supplier<String> whyNoTurns;
   private final MetricSource metrics;
   private final MeterRegistry applicationRegistry;
   private final DeploymentRegistry deployments;
@@ -74,12 +75,13 @@ final class GatewayOperations implements GatewayNode {
    *
    * @param ring returns null until the node begins to join its ring
    * @param blockedLoop returns the name of a blocked event loop, or null
+   * @param whyNoTurns returns why the node cannot run turns, or null
    * @param metrics the metrics of the node
    * @param applicationRegistry may be null
    */
   GatewayOperations(NodeId nodeId, ClusterClient cluster, Views views, Network network, Supplier<RingVerticle> ring,
-      BooleanSupplier stopping, Supplier<String> blockedLoop, MetricSource metrics, MeterRegistry applicationRegistry,
-      DeploymentRegistry deployments, ClusterSurvey survey) {
+      BooleanSupplier stopping, Supplier<String> blockedLoop, Supplier<String> whyNoTurns, MetricSource metrics,
+      MeterRegistry applicationRegistry, DeploymentRegistry deployments, ClusterSurvey survey) {
     this.survey = survey;
     this.nodeId = nodeId;
     this.cluster = cluster;
@@ -88,6 +90,7 @@ final class GatewayOperations implements GatewayNode {
     this.ring = ring;
     this.stopping = stopping;
     this.blockedLoop = blockedLoop;
+    this.whyNoTurns = whyNoTurns;
     this.metrics = metrics;
     this.applicationRegistry = applicationRegistry;
     this.deployments = deployments;
@@ -225,6 +228,11 @@ final class GatewayOperations implements GatewayNode {
   @Override
   public String blockedLoop() {
     return blockedLoop.get();
+  }
+
+  @Override
+  public String whyNoTurns() {
+    return whyNoTurns.get();
   }
 
   @Override

@@ -60,6 +60,11 @@ public interface Machine {
     return ProcessorTimes.read(threads);
   }
 
+  /** Runs a probe on a new virtual thread, for a listener of {@link Watch#onPoll}. */
+  default void probeVirtualThreads(Runnable probe) {
+    probe.run();
+  }
+
   /** Returns whether the other nodes have ports that this node can connect to. */
   default boolean hasPorts() {
     return false;

@@ -9,6 +9,7 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.client.task.TaskSettings;
 import io.borough.impl.error.Failures;
+import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.node.FailedMain;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.node.ResourceStack;
@@ -56,6 +57,7 @@ import io.borough.verticles.node.figures.StatusVerticle;
 import io.borough.verticles.node.figures.ViewMetrics;
 import io.borough.verticles.node.links.LinkVerticle;
 import io.borough.verticles.node.links.OwnAddress;
+import io.borough.verticles.node.stalls.StallWatch;
 import io.borough.verticles.placement.OpenFailures;
 import io.borough.verticles.placement.PlacementVerticle;
 import io.borough.verticles.ring.BaseNames;
@@ -85,6 +87,7 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -125,7 +128,13 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
    * @param deployments deploys what the application wants deployed before the node joins its ring
    */
   public record Application(HandlerPool handlers, RequestLimit limit, DeploymentRegistry registry,
-      ScheduleRegistry schedules, SchemaGate gate, Supplier<Future<?>> deployments) {}
+      ScheduleRegistry schedules, SchemaGate gate, Supplier<Future<?>> deployments) {
+    /** Passes on the context of each instance of the actors, functions and handlers. */
+    void forEachContext(BiConsumer<ThreadWork, Context> action) {
+      registry.forEachContext(action);
+      handlers.contexts().forEach(context -> action.accept(new ThreadWork(ThreadWork.HANDLERS, ""), context));
+    }
+  }
 
   /** A node whose storage, Raft and backups are deployed. */
   private record Data(NodeHome home, Machine.Connected network, PartDeployer parts, RocksStores stores,
@@ -359,20 +368,25 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         .compose(deployed -> {
           prepareAddresses(data.network().vertx());
           SplitMetrics splits = new SplitMetrics(client.routes(), this::ringOrNull);
-          BusyThreads threads = new BusyThreads(machine, client.ticker(), data.parts(), application.registry(),
-              application.handlers(), data.stores());
-          data.parts().onPoll(threads::poll);
+          BusyThreads threads =
+              new BusyThreads(machine, client.ticker(), data.parts(), application::forEachContext, data.stores());
+          StallWatch stalls =
+              new StallWatch(client.ticker(), machine::probeVirtualThreads, application::forEachContext);
+          data.parts().onPoll(() -> {
+            stalls.poll();
+            threads.poll();
+          });
           NodeGauges gauges = new NodeGauges(
               List.of(data.raft(), data.stores(), data.backups(), erasures, dispatcher, guards, openFailures, threads,
                   new ViewMetrics(client.views()), splits, new CopyMetrics(client.routes(), client.membership())),
               client.routes()::featureLevel, client.budget(), client.streams(), client.bus(), client.overloads(),
               data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
-          GatewayOperations operations = operationsOf(data, gauges);
+          GatewayOperations operations = operationsOf(data, gauges, stalls);
           NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application, client.exposed(),
               client.traffic(), client.conflicts(), operations.httpLoad(), splits,
               options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(), client.views(),
-              threads, links::figures);
+              threads, stalls, links::figures);
           return options.getHttpPort() < 0
               ? Future.succeededFuture(
                   new Front(data, dispatcher, NO_GATEWAY, new HealthProbes(operations, () -> true), figures, links))
@@ -391,13 +405,13 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     resources.add(client.bus()::closeAddresses);
   }
 
-  private GatewayOperations operationsOf(Data data, NodeGauges gauges) {
+  private GatewayOperations operationsOf(Data data, NodeGauges gauges, StallWatch stalls) {
     GatewayOperations.Network network = new GatewayOperations.Network(client.vertx(), client.messengerContext(),
         client.messenger(), client.membership(), client.routes(), client.budget(), client.overloads(),
         data.network().ports().busPort() > 0);
     return new GatewayOperations(data.home().nodeId(), client.cluster(), client.views(), network, this::ringOrNull,
-        () -> retiring.get() || closeHook != null && closeHook.isClosing(), data.parts()::blockedLoop, gauges,
-        ApplicationRegistry.of(given), application.registry(),
+        () -> retiring.get() || closeHook != null && closeHook.isClosing(), data.parts()::blockedLoop,
+        stalls::whyNoTurns, gauges, ApplicationRegistry.of(given), application.registry(),
         new ClusterSurvey(data.home().nodeId(), client.messenger(), client.membership(), client.routes(),
             options.getBackup(), client.clock(), client.views()::list,
             client.cluster().taskLimits(SETTINGS_READ_MS)::settings));

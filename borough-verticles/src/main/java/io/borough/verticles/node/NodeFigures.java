@@ -29,6 +29,7 @@ import io.borough.verticles.metrics.BusyPartitions.Work;
 import io.borough.verticles.metrics.HttpLoad;
 import io.borough.verticles.node.figures.NodeGauges;
 import io.borough.verticles.node.figures.SplitMetrics;
+import io.borough.verticles.node.stalls.StallWatch;
 import io.borough.verticles.shard.ShardFeatures;
 import io.borough.verticles.shard.ShardService;
 import java.util.Comparator;
@@ -66,12 +67,13 @@ final class NodeFigures implements Supplier<StatusReply> {
   private final NodeClock clock;
   private final Views views;
   private final BusyThreads threads;
+  private final StallWatch stalls;
   private final Supplier<NetworkFigures> network;
   private final long startNanos;
 
   NodeFigures(NodeGauges gauges, ShardService raft, NodeBootstrap.Application application, ExposedAddresses exposed,
       HandlerTraffic traffic, ConflictCounts conflicts, HttpLoad http, SplitMetrics splits, long minFreeBytes,
-      Ticker ticker, NodeClock clock, Views views, BusyThreads threads,
+      Ticker ticker, NodeClock clock, Views views, BusyThreads threads, StallWatch stalls,
       Supplier<NetworkFigures> network) {
     gauges.registerMetrics((name, description, value) -> metrics.put(name, value));
     this.certificates = gauges.certificates();
@@ -91,6 +93,7 @@ final class NodeFigures implements Supplier<StatusReply> {
     this.clock = clock;
     this.views = views;
     this.threads = threads;
+    this.stalls = stalls;
     this.network = network;
     this.startNanos = ticker.nanos();
   }
@@ -123,7 +126,7 @@ final class NodeFigures implements Supplier<StatusReply> {
             .limit(PartitionLoad.MAX_NAMED).toList(),
         splits.figures(), new CallFigures(turns.methods().figures(), ofHandlers.get(false)),
         new LagFigures(work.lateWork(), views.lagging().stream().limit(Affected.MAX_NAMED).toList(),
-            overloads.lasting(), work.clockAheadMs(), threads.limiting()),
+            overloads.lasting(), work.clockAheadMs(), threads.limiting(), stalls.figures()),
         applicationFigures(), network.get(), traffic.figures(ofHandlers.get(true)));
   }
 

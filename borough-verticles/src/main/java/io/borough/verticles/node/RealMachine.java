@@ -72,6 +72,11 @@ public record RealMachine(BoroughOptions options, Vertx given, HostResolver name
   }
 
   @Override
+  public void probeVirtualThreads(Runnable probe) {
+    Thread.startVirtualThread(probe);
+  }
+
+  @Override
   public boolean hasPorts() {
     return true;
   }

@@ -6,6 +6,7 @@ import io.borough.impl.message.StatusMessages.ApplicationFigures;
 import io.borough.impl.message.StatusMessages.BusyThread;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.HeldThread;
 import io.borough.impl.message.StatusMessages.KeeperLag;
 import io.borough.impl.message.StatusMessages.LagFigures;
 import io.borough.impl.message.StatusMessages.LateWork;
@@ -13,6 +14,7 @@ import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.impl.message.StatusMessages.ReplicaLag;
 import io.borough.impl.message.StatusMessages.SendLoss;
 import io.borough.impl.message.StatusMessages.ShardFigures;
+import io.borough.impl.message.StatusMessages.StallFigures;
 import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.message.StatusMessages.UnreachedNode;
@@ -32,6 +34,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -71,7 +74,11 @@ public final class Attention {
       attention.judgeDisk(node.nodeId(), node.figures().disk());
       attention.judgeCertificate(node.nodeId(), node.figures().certificate(), node.figures().timeMs());
       attention.judgeTroubles(node.nodeId(), node.figures().troubles());
-      attention.judgeTurns(node.nodeId(), node.figures().openTurns());
+      StallFigures stalls = stallsOf(node.figures().lags());
+      attention.judgeStalls(node.nodeId(), stalls);
+      if (stalls.noTurns() == null) { // otherwise the turns of healthy services are long too
+        attention.judgeTurns(node.nodeId(), node.figures().openTurns());
+      }
       attention.judgeLags(node.nodeId(), node.figures().lags());
       attention.judgeSends(node.nodeId(), node.figures().application());
     }
@@ -247,6 +254,28 @@ public final class Attention {
         "replicas differ from their leader", ". That node's log names the replica; check its memory and disk.");
     ofCount(Kind.DISK, false, nodeId, troubles.damagedStores(), "store had a damaged file",
         "stores had damaged files", " since the node started. Check its disk; the log names the files.");
+  }
+
+  /** A node of an earlier version reports none. */
+  private static StallFigures stallsOf(LagFigures lags) {
+    return lags == null || lags.stalls() == null ? StallFigures.NONE : lags.stalls();
+  }
+
+  private void judgeStalls(String nodeId, StallFigures stalls) {
+    if (stalls.noTurns() != null) {
+      List<HeldThread> causes = stalls.threads().stream().filter(HeldThread::stopsNode).toList();
+      ofThreads(Kind.NO_TURNS, true, nodeId, causes, "Node " + nodeId + " cannot run turns: " + stalls.noTurns() + ". "
+          + causes.stream().map(each -> each.describe() + ". ").distinct().collect(Collectors.joining())
+          + "Move such work into a blocking task. If it does not end, restart the node.");
+    }
+    stalls.threads().stream().filter(each -> !each.stopsNode()).forEach(each -> ofThreads(Kind.HELD_THREAD, false,
+        nodeId, List.of(each), "On " + nodeId + ", " + each.describe() + ". Move slow work into a blocking task; that "
+            + "node's log has the stack."));
+  }
+
+  private void ofThreads(Kind kind, boolean critical, String nodeId, List<HeldThread> threads, String message) {
+    concerns.add(new Concern(kind, critical, message, nodeId, List.of(),
+        Affected.named(threads.stream().map(HeldThread::partition).filter(Objects::nonNull))));
   }
 
   private void judgeTurns(String nodeId, List<OpenTurn> turns) {

@@ -218,6 +218,6 @@ class SharedInstanceTest {
         .until(() -> await(borough.readiness()), Health::isUp);
     HttpApi gateway = new HttpApi("http://127.0.0.1:" + await(borough.ring()).nodes().get(0).httpPort());
     assertThat(new JsonObject(gateway.send("GET", "/health/ready", null).body())).isEqualTo(health.toJson());
-    assertThat(health.checks()).hasSize(7);
+    assertThat(health.checks()).hasSize(8);
   }
 }

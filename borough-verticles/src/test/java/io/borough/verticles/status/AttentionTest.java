@@ -155,7 +155,7 @@ class AttentionTest {
   @Test
   void aThreadWithSeveralWorksIsOneWarningWithEachRemedyOnce() {
     lags = new LagFigures(LateWork.NONE, List.of(), 0, 0, List.of(new BusyThread(97, List.of(
-        new ThreadWork("handlers", ""), new ThreadWork("node", "shards"), new ThreadWork("node", "reads")))));
+        new ThreadWork("handlers", ""), new ThreadWork("node", "shards"), new ThreadWork("node", "reads")))), null);
 
     assertThat(kinds()).isEqualTo("BUSY_THREAD");
     assertThat(concerns().get(0).message()).containsOnlyOnce("Add nodes").contains("limits a", "97 %",
@@ -166,7 +166,7 @@ class AttentionTest {
   void eachKindOfFallingBehindNamesItsNodeItsSizeAndARemedy() {
     lags = new LagFigures(new LateWork(61_000, 62_000, 63_000, 64_000, "mail", 65_000, 66_000),
         List.of(new KeeperLag("v", 3, 0, 0), new KeeperLag("w", 0, 600_000, 0), new KeeperLag("x", 0, 0, 67_000)),
-        500, -20_000, List.of());
+        500, -20_000, List.of(), null);
 
     assertThat(concerns()).allMatch(each -> each.nodeId().equals("a") && !each.critical())
         .map(each -> each.kind() + " " + each.message()).zipSatisfy(List.of(
@@ -180,7 +180,7 @@ class AttentionTest {
 
   @Test
   void aStuckQueueHidesNoBacklogOfOtherQueues() {
-    lags = new LagFigures(new LateWork(0, 61_000, 0, 0, "", 0, 0), List.of(), 0, 0, List.of());
+    lags = new LagFigures(new LateWork(0, 61_000, 0, 0, "", 0, 0), List.of(), 0, 0, List.of(), null);
     troubles = new Troubles(Affected.NONE, Affected.NONE, new Affected(1, List.of("p")), Affected.NONE, 0, 0, 0, 0,
         null, null, null, null);
 
@@ -189,7 +189,7 @@ class AttentionTest {
 
   @Test
   void aHealthyClusterNeedsNothing() {
-    lags = new LagFigures(LateWork.NONE, List.of(), 0, 0, List.of());
+    lags = new LagFigures(LateWork.NONE, List.of(), 0, 0, List.of(), null);
     led = List.of(lags(1, 0, 500));
     turns = List.of(new OpenTurn("p", 2_000, 0));
     assertThat(concerns()).isEmpty();

@@ -1,5 +1,6 @@
 package io.borough.impl.async;
 
+import io.borough.impl.reflect.VertxMember;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
@@ -132,6 +133,11 @@ public final class Contexts {
   public static Context original(Context context) {
     HandlerStrands strands = HandlerStrands.of(context);
     return strands != null ? strands.verticle() : ((ContextInternal) context).unwrap();
+  }
+
+  /** Returns the context that another thread has just had; null when it has none, or is no thread of Vert.x. */
+  public static Context currentOf(Thread thread) {
+    return (Context) VertxMember.THREAD_CONTEXT.read(thread);
   }
 
   /** Returns a duplicate of a context: it runs its tasks as the context does, and has empty locals of its own. */

@@ -44,7 +44,7 @@ final class SharedThread {
   /** Of a task that computes, if others may run beside it. Loading classes takes less. */
   private static final int RUNNING_SAMPLES = 2_000;
   private static final int DOUBTS_PER_SAMPLE = 16;
-  private static final int LONG_SAMPLES = 500;
+  private static final long LOOK_MS = 50;
   private static final long CLOSE_MS = 5_000;
   private static final long INTERRUPTED_MS = 1_000;
   private static final long POLL_MS = 2;
@@ -67,12 +67,14 @@ final class SharedThread {
   private int taskSamples; // of the current task
   private long cpuNanos = -1; // of the current task's thread at the last comparison; -1 for none
   private Thread measured; // whose CPU time the next sample needs, or null; only the monitor uses this
+  private long taskCount; // of those that have begun or continued
   private boolean closed;
   private boolean rejected; // the executor gives no more threads
 
   /** Tasks that never overlap. */
   final class Strand {
     private final ArrayDeque<Task> held = new ArrayDeque<>(0); // behind the blocked task
+    String partition; // for reports; null unless it is the strand of an actor
     private Worker holder; // null unless a task has blocked
     private int suspensions;
     private long maxHoldMs; // 0 when a blocked task holds the strand until it ends
@@ -237,6 +239,7 @@ final class SharedThread {
     private volatile boolean isBlocked;
     private boolean isDoubted;
     private boolean wasAtLock; // at the last look
+    private long task; // its number
     private boolean interrupted;
 
     void interrupt() {
@@ -478,6 +481,7 @@ final class SharedThread {
       boolean reuses = free != null && !(free.used && next.call != null); // Java cannot clear a thread's locals
       Worker worker = waiting != null ? waiting : reuses ? free : new Worker();
       Runnable code = next.code;
+      worker.task = ++taskCount;
       if (waiting != null) {
         unblock(waiting);
         next.waiting.end();
@@ -491,8 +495,7 @@ final class SharedThread {
       }
       current = worker;
       if (!monitored && next.strand != main && environment.allowsThreadMonitor()) {
-        monitored = true;
-        ThreadMonitor.watch(this);
+        monitored = ThreadMonitor.watch(this);
       }
       return worker == free ? code : null;
     }
@@ -534,12 +537,15 @@ final class SharedThread {
     }
   }
 
-  /** Returns the threads of the blocked tasks, and that of the current one if it has run for long. Each may be null. */
-  List<Thread> longRunning() {
-    lock();
+  /** Does as {@link Strands#running}. The wait is bounded, since a thread without a carrier may be ahead of it. */
+  List<Strands.Running> running() throws InterruptedException {
+    if (!lock.tryLock(LOOK_MS, TimeUnit.MILLISECONDS)) {
+      return List.of();
+    }
     try {
-      return Stream.concat(blocked.stream(), Stream.ofNullable(taskSamples < LONG_SAMPLES ? null : current))
-          .map(worker -> worker.thread).toList();
+      return Stream.concat(blocked.stream(), Stream.ofNullable(current))
+          .map(worker -> new Strands.Running(worker.thread, worker.task, worker.strand.partition))
+          .filter(task -> task.thread() != null).toList();
     } finally {
       lock.unlock();
     }

@@ -14,6 +14,8 @@ import io.vertx.core.impl.WorkerTaskQueue;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.WorkerPool;
 import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
@@ -93,6 +95,33 @@ public final class Strands {
     return known == null ? context : known.strands().contextOf(known.strands().thread.new Strand());
   }
 
+  /** Returns a new strand for an actor, whose partition {@link #running} then names. */
+  public static Context beside(Context context, String partition) {
+    Context strand = beside(context);
+    if (executorOf(strand) instanceof StrandExecutor known) {
+      known.strand.partition = partition;
+    }
+    return strand;
+  }
+
+  /**
+   * A task that has begun, and awaits no future.
+   *
+   * @param number changes when the task has awaited a future
+   * @param partition null unless the task is an actor's
+   */
+  public record Running(Thread thread, long number, String partition) {}
+
+  /** Returns the tasks of all strands beside a context: the blocked ones, the oldest first, and the current one. */
+  public static List<Running> running(Context context) {
+    try {
+      return executorOf(context) instanceof StrandExecutor known ? known.strands().thread.running() : List.of();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return List.of();
+    }
+  }
+
   /** Calls code of the main strand within the task that the calling thread runs on a strand. */
   public static <T> T callOnMain(Context context, Supplier<T> code) {
     StrandExecutor known = executorOf(context);
@@ -164,6 +193,7 @@ public final class Strands {
     return context instanceof ContextInternal any && any.executor() instanceof StrandExecutor known ? known : null;
   }
 
+  /** The verticle's own pool would run {@code executeBlocking} on virtual threads, where it could starve all actors. */
   private Context contextOf(SharedThread.Strand strand) {
     ContextImpl context = ((VertxImpl) verticle.owner()).createContext(ThreadingModel.VIRTUAL_THREAD,
         (EventLoopExecutor) verticle.eventLoop(), new StrandExecutor(strand), workers,

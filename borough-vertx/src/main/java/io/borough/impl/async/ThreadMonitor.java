@@ -1,7 +1,5 @@
 package io.borough.impl.async;
 
-import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -12,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>Thread: any.
  */
-public final class ThreadMonitor {
+final class ThreadMonitor {
   static final long SAMPLE_NANOS = 1_000_000;
   private static final long IDLE_NANOS = 5_000_000_000L;
   private static final Set<SharedThread> WATCHED = ConcurrentHashMap.newKeySet();
@@ -21,27 +19,31 @@ public final class ThreadMonitor {
 
   private ThreadMonitor() {}
 
-  /** Samples a shared thread until it asks to be {@linkplain #forget forgotten}. */
-  static synchronized void watch(SharedThread thread) {
+  /**
+   * Samples a shared thread until it asks to be {@linkplain #forget forgotten}.
+   *
+   * @return false when the machine has no thread left for the monitor, so that the caller must ask again
+   */
+  static synchronized boolean watch(SharedThread thread) {
     WATCHED.add(thread);
-    if (monitor == null) {
-      monitor = Thread.ofPlatform().name("borough-thread-monitor").daemon().inheritInheritableThreadLocals(false)
-          .unstarted(ThreadMonitor::run);
-      monitor.setContextClassLoader(null);
-      monitor.start();
-    } else {
+    if (monitor != null) {
       LockSupport.unpark(monitor);
+      return true;
     }
+    Thread started = Thread.ofPlatform().name("borough-thread-monitor").daemon().inheritInheritableThreadLocals(false)
+        .unstarted(ThreadMonitor::run);
+    started.setContextClassLoader(null);
+    try {
+      started.start();
+      monitor = started;
+    } catch (OutOfMemoryError e) { // the JVM has logged it
+      forget(thread);
+    }
+    return monitor != null;
   }
 
   static void forget(SharedThread thread) {
     WATCHED.remove(thread);
-  }
-
-  /** Returns the threads of tasks that have held up or left their shared thread, and do not wait. */
-  public static List<Thread> computing() {
-    return WATCHED.stream().flatMap(each -> each.longRunning().stream()).filter(Objects::nonNull)
-        .filter(each -> each.getState() == Thread.State.RUNNABLE).toList();
   }
 
   private static void run() {

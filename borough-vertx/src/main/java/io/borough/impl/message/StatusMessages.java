@@ -190,9 +190,57 @@ public sealed interface StatusMessages extends RecordMessage {
    * @param refusals for overload, in the last minute
    * @param clockAheadMs how far the node's wall clock is ahead of the other voters'; negative when it is behind
    * @param threads those that limit the node
+   * @param stalls null from an earlier build
    */
   record LagFigures(LateWork work, List<KeeperLag> views, long refusals, long clockAheadMs,
-      List<BusyThread> threads) {}
+      List<BusyThread> threads, @Added @Nullable StallFigures stalls) {}
+
+  /**
+   * The threads that the application's code has held for long.
+   *
+   * @param noTurns why the node cannot run turns, as a clause; null when it can
+   */
+  record StallFigures(@Nullable String noTurns, List<HeldThread> threads) {
+    /** Stands for nothing to report. */
+    public static final StallFigures NONE = new StallFigures(null, List.of());
+  }
+
+  /**
+   * A thread that one call of the application's code has held for long.
+   *
+   * @param kind one of the constants; it is a text, so that a later build can add kinds
+   * @param method with its class
+   * @param place the innermost frame of the application
+   * @param work null for code that is not deployed in Borough
+   * @param partition null when it is not known
+   * @param stopsNode whether it is one of the reasons why the node cannot run turns
+   */
+  record HeldThread(String kind, String method, String place, @Nullable ThreadWork work, @Nullable String partition,
+      long ageMs, boolean stopsNode) {
+    /** A virtual thread that computes, or waits in native code. */
+    public static final String CARRIER = "carrier";
+    /** A virtual thread that waits, and needs no carrier meanwhile. */
+    public static final String WAITING = "waiting";
+    /** An event loop. */
+    public static final String EVENT_LOOP = "event-loop";
+    /** The thread of an instance with the threading model {@code WORKER}. */
+    public static final String WORKER = "worker";
+    /** The most threads that a node names of its instances, and the most of other code. */
+    public static final int MAX_NAMED = 8;
+
+    /** Returns a clause that says what the method does. It does not name the partition. */
+    public String describe() {
+      String owner = work == null ? "which is not deployed in Borough"
+          : "of the " + work.kind() + (work.name().isEmpty() ? " without a pattern" : " of " + work.name());
+      String does = switch (kind) {
+        case CARRIER -> "has kept a carrier of virtual threads";
+        case WAITING -> "has waited";
+        case EVENT_LOOP -> "has blocked an event loop";
+        default -> "has held up its instance";
+      };
+      return method + ", " + owner + ", " + does + " for " + ageMs / 1_000 + " s, at " + place;
+    }
+  }
 
   /** A thread that uses nearly a whole processor while others are idle, and all that it runs. */
   record BusyThread(int percent, List<ThreadWork> works) {}

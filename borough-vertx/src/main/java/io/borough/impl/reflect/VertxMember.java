@@ -50,7 +50,10 @@ public enum VertxMember {
   CONTEXT_DATA("impl.ContextImpl", "data", "actors on virtual threads do not share what Context.put stores"),
   CONTEXT_CONFIG("impl.ContextImpl", "config", "a request on a virtual thread does not see changes of config()"),
   BLOCKING_TASKS("impl.ContextImpl", "executeBlockingTasks",
-      "the ordered executeBlocking calls of actors on virtual threads overlap");
+      "the ordered executeBlocking calls of actors on virtual threads overlap"),
+  // Only a thread itself can ask for its context.
+  THREAD_CONTEXT("impl.VertxThread", "context",
+      "the status names no method that holds a worker, and no pattern that blocks an event loop");
 
   private interface Loss {
     String INTERCEPTORS = "any event-bus interceptor that throws cuts a node off from the others";

@@ -110,6 +110,11 @@ public interface GatewayNode {
   /** Returns the thread's name of an event loop that has run no task for two election timeouts, or null. */
   String blockedLoop();
 
+  /** Returns why the application's code leaves this node no thread for turns, as a clause; or null. Thread: any. */
+  default String whyNoTurns() {
+    return null;
+  }
+
   /** Returns a message that names both clusters when another one with this name uses the same event bus, or null. */
   String otherCluster();
 

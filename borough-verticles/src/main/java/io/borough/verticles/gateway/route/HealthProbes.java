@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>The node is live when its event loops respond. It is ready when it is also UP in the ring and is not stopping,
  * knows a leader for every shard, has replicas that have caught up since it started, has the keys of JSON web tokens if
- * it takes such tokens, no other cluster with its cluster's name uses its event bus, and no interceptor of that bus
- * cuts it off. Thread: any.
+ * it takes such tokens, no other cluster with its cluster's name uses its event bus, no interceptor of that bus cuts
+ * it off, and it has threads for turns. Thread: any.
  */
 public final class HealthProbes {
   /** 2,000 ms: less than the usual timeout of monitoring systems. */
@@ -48,6 +48,7 @@ public final class HealthProbes {
         new Check(Health.JOINED,
             node.stopping() ? "the node is stopping" : node.ready() ? null : "the node is not UP in the ring"),
         eventLoops(),
+        new Check("turns", node.whyNoTurns()),
         caughtUp.result(),
         new Check("keys", hasKeys.getAsBoolean() ? null : "the provider of security.jwtKeys has given no keys yet"))));
   }

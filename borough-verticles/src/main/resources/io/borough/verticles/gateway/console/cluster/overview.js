@@ -26,7 +26,7 @@ const PAGES = {
   NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes', CLOCK: 'nodes', OVERLOAD: 'nodes', BUSY_THREAD: 'nodes',
   STUCK_MESSAGE: 'outboxes', DEAD_LETTER: 'outboxes', STUCK_VIEW: 'views', UNKEPT_VIEW: 'views',
   LAGGING_VIEW: 'views', BACKUP: 'backups', RESTING: 'backups', TASK_LIMIT: 'tasks', BLOCKED_RUN: 'runs',
-  ADDRESS: 'nodes', LINK: 'nodes',
+  ADDRESS: 'nodes', LINK: 'nodes', NO_TURNS: 'nodes', HELD_THREAD: 'nodes',
 };
 const MOST_BUSY = 10;
 
