@@ -182,16 +182,16 @@ class BlockingServicesTest {
   @Test
   void anExpiredAwaitStopsNoCall() {
     deploy(virtual(30_000));
-    Promise<String> late = Promise.promise();
+    Promise<Void> late = Promise.promise();
 
     assertThat(await(run("a", actor -> {
       try {
-        return late.future().await(50, TimeUnit.MILLISECONDS);
+        return NODE.vertx().timer(300).onComplete(late).await(1, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
         return "expired";
       }
     }))).isEqualTo("expired");
-    late.complete("late");
+    await(late.future());
 
     assertServes("a");
     assertServes("b");
