@@ -287,6 +287,7 @@ class ArchitectureTest {
         + "|java.*\\.(delayedExecutor|orTimeout|parkNanos|parallelStream)|.*\\.DedicatedThread\\..*",
         "FailedMain", // for a node with a Vert.x of its own
         "ThreadMonitor", // a simulated environment does not allow it
+        "IteratingThread", // the simulation's services stream no iterator
         "CallWarnings", // it needs only the public API, and its timer only lets a warning be repeated
         "TrainingRun"); // a program of its own
   }
@@ -310,6 +311,7 @@ class ArchitectureTest {
   void simulatedCodeTakesItsEnvironmentFromItsTicker() {
     simulatedCodeAvoids(".*\\.Environment.SYSTEM",
         "Ticker", "DataFolder", // the defaults
+        "HandlerStrands", // a handler starts before it has a node, and the simulation's handlers are on event loops
         "BackupTarget"); // it blocks until its threads have ended
   }
 

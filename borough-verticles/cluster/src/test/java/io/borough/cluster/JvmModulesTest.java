@@ -69,7 +69,7 @@ class JvmModulesTest {
     private static void reachIntoVertx() {
       Vertx vertx = Vertx.vertx();
       for (int i = 0; i < 2; i++) {
-        Strands.create(vertx.getOrCreateContext(), Environment.SYSTEM, 1_000, false);
+        Strands.create(vertx.getOrCreateContext(), Environment.SYSTEM, 1_000);
         Deployed.all(vertx);
       }
     }

@@ -26,7 +26,7 @@ public final class HandlerStrands {
 
   private HandlerStrands(Context verticle) {
     this.verticle = verticle;
-    this.main = Strands.open(verticle, Long.MAX_VALUE); // a stream may rightly last for any time
+    this.main = Strands.create(verticle, Environment.SYSTEM, Long.MAX_VALUE); // a stream may rightly last for any time
     this.strand = Strands.strandOf(main).thread().new Strand();
   }
 

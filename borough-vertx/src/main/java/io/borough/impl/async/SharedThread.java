@@ -1,8 +1,6 @@
 package io.borough.impl.async;
 
-import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -11,10 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.AbstractOwnableSynchronizer;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.StampedLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -30,19 +25,6 @@ import java.util.stream.Stream;
  * <p>Thread: any. Bound: the callers bound the tasks, each of which may have a thread.
  */
 final class SharedThread {
-  /** The pause after a blocked thread was found. It doubles with each sample, so many such threads are found soon. */
-  private static final long FIRST_SAMPLE_NANOS = 1 << 15;
-  /** A shorter wait, as for a logger's lock, does not let a task overlap with others. */
-  private static final int PARKED_SAMPLES = 10;
-  /** For so many samples after a blocked thread was found, every wait counts. */
-  private static final int ALERT_SAMPLES = 100;
-  /** A thread that waits in native code is runnable, so its CPU time is compared after each such number of samples. */
-  private static final int CPU_SAMPLES = 250;
-  private static final long IDLE_CPU_NANOS = 1_000_000;
-  /** A call has at least these, because a pause of the process or another call may have used up its time. */
-  private static final int LATE_SAMPLES = 250;
-  /** Of a task that computes, if others may run beside it. Loading classes takes less. */
-  private static final int RUNNING_SAMPLES = 2_000;
   private static final int DOUBTS_PER_SAMPLE = 16;
   private static final long LOOK_MS = 50;
   private static final long CLOSE_MS = 5_000;
@@ -55,18 +37,13 @@ final class SharedThread {
   private final long maxBlockedMs;
   private final ThreadLocal<Worker> own = new ThreadLocal<>();
   private final ReentrantLock lock = new ReentrantLock(); // guards all changes, also in strands and workers
+  private final BlockDetector detector;
   private final ArrayDeque<Task> ready = new ArrayDeque<>();
   private final Set<Worker> blocked = new LinkedHashSet<>();
   private final Set<Suspension> suspended = new LinkedHashSet<>();
   private final ArrayDeque<Worker> doubted = new ArrayDeque<>(); // holders of strands that have suspended tasks
   private Worker current; // null when no task is ready
-  private boolean concurrent; // others run beside a task that computes
   private boolean monitored;
-  private int calmSamples = ALERT_SAMPLES; // since a blocked thread was found
-  private int parkedSamples; // in a row
-  private int taskSamples; // of the current task
-  private long cpuNanos = -1; // of the current task's thread at the last comparison; -1 for none
-  private Thread measured; // whose CPU time the next sample needs, or null; only the monitor uses this
   private long taskCount; // of those that have begun or continued
   private boolean closed;
   private boolean rejected; // the executor gives no more threads
@@ -154,7 +131,7 @@ final class SharedThread {
     /** Counts the strand's task as blocked if it has computed for a while. */
     void evict() {
       locked(() -> {
-        if (current != null && current.strand == this && !current.onMain && taskSamples >= LATE_SAMPLES) {
+        if (current != null && current.strand == this && !current.onMain && detector.hasRunLong()) {
           block(current, false);
           advance(null);
         }
@@ -261,11 +238,12 @@ final class SharedThread {
     this.environment = environment;
     this.timers = timers;
     this.maxBlockedMs = maxBlockedMs;
+    this.detector = new BlockDetector(lock, maxBlockedMs);
   }
 
   /** From now on, a task that has computed for about two seconds counts as blocked. */
   void allowConcurrency() {
-    locked(() -> concurrent = true);
+    locked(detector::allowConcurrency);
   }
 
   /** Returns whether the calling thread runs a task of any strand. */
@@ -470,8 +448,7 @@ final class SharedThread {
    * @return the code that the free worker is to run, or null
    */
   private Runnable advance(Worker free) {
-    taskSamples = 0;
-    cpuNanos = -1;
+    detector.nextTask();
     for (Task next = ready.poll(); next != null; next = ready.poll()) {
       Worker waiting = next.waiting == null ? null : next.waiting.worker;
       if (next.strand.holder != null && next.strand.holder != waiting) {
@@ -514,14 +491,12 @@ final class SharedThread {
   }
 
   /**
-   * Looks at the current thread. It counts samples, so that a pause of the whole process does not look like a blocked
-   * task.
+   * Looks at the current thread.
    *
    * @return the nanoseconds until the next sample
    */
   long sample() {
-    long usedNanos = measured == null ? -1 : cpuNanosOf(measured); // slow, so without the lock
-    measured = null;
+    detector.measure(); // slow, so without the lock
     lock();
     try {
       if (current == null && blocked.isEmpty()) {
@@ -529,9 +504,9 @@ final class SharedThread {
         ThreadMonitor.forget(this);
       } else {
         sampleDoubted();
-        sampleCurrent(usedNanos);
+        sampleCurrent();
       }
-      return FIRST_SAMPLE_NANOS << Math.min(calmSamples, Byte.SIZE);
+      return detector.pauseNanos();
     } finally {
       lock.unlock();
     }
@@ -551,62 +526,15 @@ final class SharedThread {
     }
   }
 
-  private void sampleCurrent(long usedNanos) {
-    calmSamples = Math.min(calmSamples + 1, ALERT_SAMPLES);
+  private void sampleCurrent() {
     Thread thread = current == null || current.onMain || current.strand == main ? null : current.thread;
-    parkedSamples = thread != null && isParked(thread) ? parkedSamples + 1 : 0;
-    if (thread == null) {
-      return;
-    }
-    taskSamples++;
-    Call call = current.call;
-    boolean overdue = call == null ? taskSamples >= Math.max(LATE_SAMPLES, maxBlockedMs)
-        : taskSamples >= LATE_SAMPLES && call.deadline.hasPassed();
-    if (parkedSamples >= (calmSamples < ALERT_SAMPLES ? 1 : PARKED_SAMPLES) || overdue
-        || concurrent && taskSamples >= RUNNING_SAMPLES || waitsInNativeCode(thread, usedNanos)) {
-      calmSamples = 0;
-      parkedSamples = 0;
-      block(current, closed || overdue && call == null); // a call's owner abandons it, when it has ended the call
+    Call call = thread == null ? null : current.call;
+    BlockDetector.Verdict verdict = detector.sample(thread, call == null ? null : call.deadline);
+    if (verdict != BlockDetector.Verdict.RUNS) {
+      // A call's owner abandons it, when it has ended the call.
+      block(current, closed || verdict == BlockDetector.Verdict.OVERDUE && call == null);
       advance(null);
     }
-  }
-
-  private boolean isParked(Thread thread) {
-    // In this order: a thread that is parked at this lock has joined its queue before.
-    return thread.getState() != Thread.State.RUNNABLE && !lock.hasQueuedThread(thread);
-  }
-
-  private boolean waitsInNativeCode(Thread thread, long usedNanos) {
-    if (taskSamples % CPU_SAMPLES != 0) {
-      measured = (taskSamples + 1) % CPU_SAMPLES == 0 ? thread : null;
-      return false;
-    }
-    long beforeNanos = cpuNanos;
-    cpuNanos = usedNanos;
-    return beforeNanos >= 0 && usedNanos >= beforeNanos && usedNanos - beforeNanos < IDLE_CPU_NANOS;
-  }
-
-  /** Returns the CPU time of a platform thread or of a virtual thread's present carrier; -1 when it is unknown. */
-  private static long cpuNanosOf(Thread thread) {
-    Thread carrier = thread.isVirtual() ? carrierOf(thread) : thread;
-    try {
-      return carrier == null ? -1 : ManagementFactory.getThreadMXBean().getThreadCpuTime(carrier.threadId());
-    } catch (UnsupportedOperationException | LinkageError e) { // the JVM lacks the clock or the module
-      return -1;
-    }
-  }
-
-  /** Java names the carrier of a virtual thread only in {@code toString}. */
-  private static Thread carrierOf(Thread virtual) {
-    String description = virtual.toString();
-    String name = description.substring(description.lastIndexOf('@') + 1);
-    ThreadGroup root = Thread.currentThread().getThreadGroup();
-    while (root.getParent() != null) {
-      root = root.getParent();
-    }
-    Thread[] all = new Thread[2 * root.activeCount()];
-    return Arrays.stream(all, 0, root.enumerate(all)).filter(each -> each.getName().equals(name)).findAny()
-        .orElse(null);
   }
 
   private void block(Worker worker, boolean interruptsNow) {
@@ -651,7 +579,8 @@ final class SharedThread {
       Worker worker = doubted.remove();
       Strand strand = worker.strand;
       Thread thread = worker.thread;
-      boolean atLock = strand.holder == worker && !worker.onMain && !strand.held.isEmpty() && isAtLock(thread);
+      boolean atLock = strand.holder == worker && !worker.onMain && !strand.held.isEmpty()
+          && detector.isAtLock(thread);
       worker.isDoubted = false;
       if (atLock && worker.wasAtLock) {
         release(strand);
@@ -662,12 +591,6 @@ final class SharedThread {
     if (current == null) {
       advance(null);
     }
-  }
-
-  private boolean isAtLock(Thread thread) {
-    return thread != null && isParked(thread) && (thread.getState() == Thread.State.BLOCKED
-        || LockSupport.getBlocker(thread) instanceof AbstractOwnableSynchronizer
-        || LockSupport.getBlocker(thread) instanceof StampedLock);
   }
 
   /**

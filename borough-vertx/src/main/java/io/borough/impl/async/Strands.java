@@ -12,7 +12,6 @@ import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.impl.WorkerExecutor;
 import io.vertx.core.impl.WorkerTaskQueue;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.WorkerPool;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -28,35 +27,23 @@ import java.util.function.Supplier;
  */
 public final class Strands {
   private final ContextInternal verticle;
-  private final WorkerPool workers;
   private final SharedThread thread;
   private final Context main;
 
-  private Strands(ContextInternal verticle, Environment environment, long maxBlockedMs, boolean virtualWorkers) {
+  private Strands(ContextInternal verticle, Environment environment, long maxBlockedMs) {
     this.verticle = verticle;
-    this.workers = (virtualWorkers ? verticle.owner().createVirtualThreadContext() : verticle).workerPool();
     this.thread = new SharedThread(environment, verticle.nettyEventLoop(), maxBlockedMs);
     verticle.contextData(); // creates the map, so that it can be shared
     this.main = contextOf(thread.main);
   }
 
   /**
-   * Returns the main strand for a verticle on virtual threads, and the context of any other verticle as it is.
+   * Returns the main strand for a verticle of any threading model. {@code executeBlocking} uses that verticle's pool.
    *
    * @param maxBlockedMs how long a task may compute, and how long after it has blocked it is interrupted
    */
-  public static Context open(Context verticle, Environment environment, long maxBlockedMs) {
-    return verticle.threadingModel() != ThreadingModel.VIRTUAL_THREAD ? verticle
-        : create(verticle, environment, maxBlockedMs, false);
-  }
-
-  /**
-   * Returns the main strand for a verticle of any threading model.
-   *
-   * @param virtualWorkers whether {@code executeBlocking} uses virtual threads in place of the verticle's workers
-   */
-  public static Context create(Context verticle, Environment environment, long maxBlockedMs, boolean virtualWorkers) {
-    return new Strands(((ContextInternal) verticle).unwrap(), environment, maxBlockedMs, virtualWorkers).main;
+  public static Context create(Context verticle, Environment environment, long maxBlockedMs) {
+    return new Strands(((ContextInternal) verticle).unwrap(), environment, maxBlockedMs).main;
   }
 
   /** Lets the other strands continue beside a task that has computed for about two seconds. */
@@ -193,10 +180,9 @@ public final class Strands {
     return context instanceof ContextInternal any && any.executor() instanceof StrandExecutor known ? known : null;
   }
 
-  /** The verticle's own pool would run {@code executeBlocking} on virtual threads, where it could starve all actors. */
   private Context contextOf(SharedThread.Strand strand) {
     ContextImpl context = ((VertxImpl) verticle.owner()).createContext(ThreadingModel.VIRTUAL_THREAD,
-        (EventLoopExecutor) verticle.eventLoop(), new StrandExecutor(strand), workers,
+        (EventLoopExecutor) verticle.eventLoop(), new StrandExecutor(strand), verticle.workerPool(),
         verticle.closeFuture(), verticle.deploymentID(), verticle.classLoader());
     VertxMember.CONTEXT_DATA.trySet(context, VertxMember.CONTEXT_DATA.read(verticle));
     VertxMember.BLOCKING_TASKS.trySet(context, VertxMember.BLOCKING_TASKS.read(verticle));
@@ -214,7 +200,7 @@ public final class Strands {
     }
 
     StrandExecutor(SharedThread.Strand strand, WorkerTaskQueue unused) {
-      super(workers, unused);
+      super(verticle.workerPool(), unused);
       this.strand = strand;
     }
 

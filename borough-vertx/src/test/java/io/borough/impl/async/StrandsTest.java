@@ -38,7 +38,7 @@ class StrandsTest {
   }
 
   private Context open(long maxBlockedMs) {
-    return Strands.create(verticle, Environment.SYSTEM, maxBlockedMs, false);
+    return Strands.create(verticle, Environment.SYSTEM, maxBlockedMs);
   }
 
   private static <T> Future<T> on(Context strand, Callable<T> task) {

@@ -57,10 +57,8 @@ public final class ActorVerticle extends VerticleBase {
         : actors.havePlainResults();
   }
 
-  /** Options that name no threading model keep their worker pool. */
   private Context openStrands() {
-    Context main = Strands.create(context, host.ticker().environment(), options.getTurnTimeoutMs(),
-        options.hasThreadingModel());
+    Context main = Strands.create(context, host.ticker().environment(), options.getTurnTimeoutMs());
     if (options.isConcurrentWhenBlocked()) {
       Strands.allowConcurrency(main);
     }

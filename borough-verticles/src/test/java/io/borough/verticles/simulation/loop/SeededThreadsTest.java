@@ -144,7 +144,7 @@ class SeededThreadsTest {
   private static Context open(Life life) {
     Promise<Context> main = Promise.promise();
     life.vertx().deployVerticle(context -> {
-      main.complete(Strands.open(context, life.ticker().environment(), DAY.toMillis()));
+      main.complete(Strands.create(context, life.ticker().environment(), DAY.toMillis()));
       return Future.succeededFuture();
     }, new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD));
     return life.world().await(main.future(), DAY);
