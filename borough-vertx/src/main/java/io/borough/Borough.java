@@ -782,8 +782,8 @@ public interface Borough extends AutoCloseable {
    * Follows a stream and misses nothing: whenever it breaks, it is asked for again, from the last item on.
    *
    * <pre>{@code
-   * Room room = borough.service(Room.class, "room/tea");
-   * borough.follow(0L, room::messages, Message::number).handler(message -> ...);
+   * borough.follow(0L, after -> borough.call(Room.class, "room/tea", room -> room.news(after)), Message::number)
+   *     .handler(message -> ...);
    * }</pre>
    *
    * @param after the cursor of the last item that the caller has, such as its number; it may be null if {@code

@@ -133,6 +133,19 @@ public interface ReadTurn extends Call {
   Future<Payload> request(String otherPartition, Payload request, RequestOptions options);
 
   /**
+   * Returns another partition's typed service, as {@link #service(Class, String, RequestOptions)} does with the default
+   * options.
+   *
+   * @param service the interface that {@link Borough#deployService} has deployed for the other partition
+   * @param otherPartition the partition's name
+   * @param <S> the interface
+   * @return an object for this turn alone
+   */
+  default <S> S service(Class<S> service, String otherPartition) {
+    return service(service, otherPartition, new RequestOptions());
+  }
+
+  /**
    * Returns another partition's typed service, whose calls are sent by {@link #request}: in a circle of calls one fails
    * with {@code WOULD_DEADLOCK}.
    *

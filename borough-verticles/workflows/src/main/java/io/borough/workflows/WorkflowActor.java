@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * interface Checkout extends Workflow<Purchase, Receipt> {
- *   Future<Void> approve(Approval approval);
+ *   void approve(Approval approval);
  * }
  *
  * final class CheckoutActor extends WorkflowActor<Purchase, Receipt> implements Checkout {
@@ -70,8 +70,8 @@ import org.jspecify.annotations.Nullable;
  *     return flow.callTask("pay", Payments.class, bank -> bank.charge(order.card(), order.cents())).await();
  *   }
  *
- *   public Future<Void> approve(Approval approval) {
- *     return deliver(APPROVAL, approval);
+ *   public void approve(Approval approval) {
+ *     deliver(APPROVAL, approval);
  *   }
  * }
  * }</pre>
@@ -160,7 +160,7 @@ public abstract class WorkflowActor<I, R extends @Nullable Object> extends Servi
 
   @Override
   public Future<@Nullable Void> start(I given) {
-    return refusing(() -> {
+    return operation(() -> {
       Buffer json = encode(declaration.input.codec(), given);
       RunRow.Parent parent = ChildMessages.parentOf(turn());
       if (run != null && parent != null) {
@@ -291,9 +291,9 @@ public abstract class WorkflowActor<I, R extends @Nullable Object> extends Servi
    * @param signal one that the workflow {@link WorkflowDeclaration#signals declares}
    * @param value not null, and at most 64 KiB as JSON
    * @param <T> the value's type
-   * @return the future for that method to return. Refusals: 404 {@code NO_RUN}; 409 {@code RUN_ENDED}, also while the
-   *     run is being undone; 429 {@code TOO_MANY_SIGNALS} when 1,000 signals or 1 MiB would wait; 400 {@code NO_INPUT}
-   *     and 413 {@code INPUT_TOO_LARGE}
+   * @return has a refusal, which fails the turn unless the method handles it: 404 {@code NO_RUN}; 409 {@code
+   *     RUN_ENDED}, also while the run is being undone; 429 {@code TOO_MANY_SIGNALS} when 1,000 signals or 1 MiB would
+   *     wait; 400 {@code NO_INPUT} and 413 {@code INPUT_TOO_LARGE}
    * @throws IllegalArgumentException when the signal is not declared
    */
   protected final <T> Future<@Nullable Void> deliver(Signal<T> signal, T value) {
@@ -301,7 +301,7 @@ public abstract class WorkflowActor<I, R extends @Nullable Object> extends Servi
     if (table == null) {
       throw new IllegalArgumentException("the workflow's declaration lacks the signal " + signal.name());
     }
-    return refusing(() -> {
+    return operation(() -> {
       Buffer json = encode(signal.codec, value);
       signal.codec.decode(json); // a value that cannot be read would block the run
       table.asBytes().put(Buffer.buffer(StepRow.keyOf(admit(signal.name(), json))), json);
@@ -339,7 +339,7 @@ public abstract class WorkflowActor<I, R extends @Nullable Object> extends Servi
 
   @Override
   public Future<@Nullable Void> cancel() {
-    return refusing(() -> {
+    return operation(() -> {
       try {
         return cancelRun();
       } catch (HandlerException refusal) {
@@ -417,6 +417,12 @@ public abstract class WorkflowActor<I, R extends @Nullable Object> extends Servi
       throw Run.noRun();
     }
     return run;
+  }
+
+  /** Makes a refusal the failure of an operation of the turn, which fails the turn unless the method handles it. */
+  private Future<Void> operation(Supplier<Void> work) {
+    Future<Void> done = refusing(work);
+    return done.succeeded() ? done : turn().getMany(List.of()).transform(_ -> done);
   }
 
   private static <T> Future<T> refusing(Supplier<T> work) {

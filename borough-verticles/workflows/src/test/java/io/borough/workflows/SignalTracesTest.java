@@ -6,6 +6,7 @@ import static io.borough.workflows.WorkflowState.CANCELLED;
 import static io.borough.workflows.WorkflowState.FAILED;
 import static io.borough.workflows.WorkflowState.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.Partition;
@@ -60,6 +61,10 @@ class SignalTracesTest {
     Future<Void> goAndNote();
 
     Future<Void> goAndCancel();
+
+    void noteWithoutAwait();
+
+    boolean tryToNote();
   }
 
   static final class ErrandActor extends WorkflowActor<Plan, String> implements Errand {
@@ -117,6 +122,16 @@ class SignalTracesTest {
     public Future<Void> goAndCancel() {
       return go().compose(gone -> cancel());
     }
+
+    @Override
+    public void noteWithoutAwait() {
+      note();
+    }
+
+    @Override
+    public boolean tryToNote() {
+      return note().map(true).otherwise(false).await();
+    }
   }
 
   @Deploy
@@ -142,6 +157,15 @@ class SignalTracesTest {
     partition = rules + "/" + name + "-" + plan;
     errand = borough.service(Errand.class, partition);
     errand.start(plan).await();
+  }
+
+  @Test
+  void aRefusedSignalFailsItsCallUnlessTheMethodHandlesIt() {
+    Errand unstarted = borough.service(Errand.class, "named/" + name);
+
+    assertThatThrownBy(unstarted::noteWithoutAwait).isInstanceOfSatisfying(HandlerException.class,
+        refusal -> assertThat(refusal.reason()).isEqualTo("NO_RUN"));
+    assertThat(unstarted.tryToNote()).isFalse();
   }
 
   /** Leaves one signal with a wait, and two in the inbox. */
