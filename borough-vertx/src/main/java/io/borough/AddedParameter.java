@@ -11,7 +11,7 @@ import java.lang.annotation.Target;
  * code and of waiting timers and messages, pass null or an empty {@link java.util.Optional}.
  *
  * <pre>{@code
- * Future<Void> hold(int count, @AddedParameter String coupon);
+ * void hold(int count, @AddedParameter String coupon);
  * }</pre>
  *
  * <p>A last argument that is null or an empty optional is not sent, so older code takes such a call too. Older code

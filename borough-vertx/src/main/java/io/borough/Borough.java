@@ -358,8 +358,8 @@ public interface Borough extends AutoCloseable {
    * <p>An undeployment gives open requests 30 s to finish. It stops a handler without a pattern of its own at once,
    * and waits only 3 s for them. Work outside that handler may then answer them until their deadlines.
    *
-   * <p>An instance that blocks its thread delays its own requests. On a Vert.x that the node makes itself it delays
-   * nothing else; on a Vert.x of the application, whatever shares its event loop.
+   * <p>An instance that blocks an event loop or a worker delays its own requests. On a Vert.x that the node makes
+   * itself it delays nothing else; on a Vert.x of the application, whatever shares its event loop.
    *
    * <p>Callers get {@code OVERLOADED} for requests that would wait too long for their deadline. If {@code
    * maxRequestsInFlight} is not 0, they get it also when every instance has that many requests open. A request is open

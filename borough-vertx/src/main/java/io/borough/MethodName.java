@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
  *
  * <pre>{@code
  * interface Stock {
- *   @MethodName("reserve") Future<Void> hold(int count);
+ *   @MethodName("reserve") void hold(int count);
  * }
  * }</pre>
  *

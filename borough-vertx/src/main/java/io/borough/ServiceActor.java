@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
  *   }
  * }
  *
- * borough.deployService("counter/*", Counter.class, CounterActor::new, new DeploymentOptions());
- * Future<Long> count = borough.call(Counter.class, "counter/visitors", counter -> counter.add(1));
+ * borough.deployService("counter/*", Counter.class, CounterActor::new).await();
+ * long count = borough.service(Counter.class, "counter/visitors").add(1);
  * }</pre>
  *
  * <p>{@link Borough#deployActor} deploys it too, as {@code borough node --actor} does, if {@link #serviceOf} finds
  * the interface.
  *
- * <p>A method may return a stream, such as {@code Future<ReadStream<Message>>}, for example that of a {@link
+ * <p>A method may return a stream, such as {@code ReadStream<Message>}, for example that of a {@link
  * Subscribers} reader. The stream flows to the caller when the turn has taken effect. Each item is sent as a line of
  * JSON, of at most 1 MiB; one that cannot be sent fails the stream with a {@link io.borough.error.HandlerException} of
  * the reason {@code UNSENDABLE_ITEM}, and one that the caller cannot read with {@code UNREADABLE_REPLY}. A {@code

@@ -22,11 +22,11 @@ import java.util.concurrent.Flow;
  * <pre>{@code
  * private final Subscribers<Message> readers = new Subscribers<>();
  *
- * public Future<ReadStream<Message>> news() {
- *   return Future.succeededFuture(readers.add());
+ * public ReadStream<Message> news() {
+ *   return readers.add();
  * }
  *
- * public Future<Void> say(Message message) {
+ * public void say(Message message) {
  *   turn().onCommit(revision -> readers.publish(message));
  *   ...
  * }

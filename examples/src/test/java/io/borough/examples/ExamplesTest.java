@@ -128,7 +128,7 @@ class ExamplesTest {
 
   @Test
   void theLimiterExampleLetsABucketOfCallsPass() {
-    assertThat(LimiterExample.run(borough).await()).isBetween(19, 20);
+    assertThat(LimiterExample.run(borough)).isBetween(19, 20);
   }
 
   @Test

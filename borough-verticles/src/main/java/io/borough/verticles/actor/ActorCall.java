@@ -261,7 +261,7 @@ final class ActorCall {
     boolean mayBlock = !context.isEventLoopContext(); // then the time within the call counts too
     if (Activation.mayAwait(context)) {
       Deadline deadline = Deadline.after(shared.ticker(), callMs());
-      Strands.beginCall(strand, deadline, () -> call(strand, call, ended, purpose, untilNanos));
+      Strands.beginCall(strand, deadline, () -> call(strand, call, ended, purpose, untilNanos), ended.future());
       shared.deadlines().addLater(context, ended, deadline);
       ended.future().onFailure(cause -> interruptIfAbandoned(strand, cause, purpose));
     } else {
@@ -300,25 +300,32 @@ final class ActorCall {
         ended.tryFail("the actor returned a null future");
       } else {
         // Within the actor's task, so that the call ends and the reply is encoded before the actor goes on.
-        done.onComplete(outcome -> Strands.runOnMain(context, () -> {
-          if (purpose != Purpose.OTHER && scheduled != null && Contexts.inThread(context)) {
-            scheduled.answered(); // on another thread the end of the call notes it
+        done.onComplete(outcome -> {
+          if (Activation.mayAwait(context) && outcome.result() instanceof Payload reply) {
+            streams.prepare(reply); // a getter of the body may block, which the runner's strand must not
           }
-          if (outcome.failed()) {
-            ended.tryFail(BoroughException.unwrap(outcome.cause()));
-            return;
-          }
-          // a turn that blocks its context holds up the timer too
-          if (purpose == Purpose.TURN && shared.ticker().nanos() - untilNanos > 0) {
-            ended.tryFail(new CallDeadlines.Passed());
-          }
-          if (!ended.tryComplete(outcome.result()) && outcome.result() instanceof Payload late) {
-            CallerContext.run(context, () -> streams.discard(late));
-          }
-        }));
+          Strands.runOnMain(context, () -> answer(outcome, ended, purpose, untilNanos));
+        });
       }
     } catch (Throwable thrown) { // user code; the caller must see any failure
       Strands.runOnMain(context, () -> ended.tryFail(BoroughException.unwrap(thrown)));
+    }
+  }
+
+  private <T> void answer(AsyncResult<T> outcome, Promise<T> ended, Purpose purpose, long untilNanos) {
+    if (purpose != Purpose.OTHER && scheduled != null && Contexts.inThread(context)) {
+      scheduled.answered(); // on another thread the end of the call notes it
+    }
+    if (outcome.failed()) {
+      ended.tryFail(BoroughException.unwrap(outcome.cause()));
+      return;
+    }
+    // a turn that blocks its context holds up the timer too
+    if (purpose == Purpose.TURN && shared.ticker().nanos() - untilNanos > 0) {
+      ended.tryFail(new CallDeadlines.Passed());
+    }
+    if (!ended.tryComplete(outcome.result()) && outcome.result() instanceof Payload late) {
+      CallerContext.run(context, () -> streams.discard(late));
     }
   }
 
@@ -561,8 +568,11 @@ final class ActorCall {
     assert audit().commits();
     blockedRuns().committed(data.partition(), data::mutations);
     Context ofHandlers = data.hasCommitHandlers() ? afterCall() : own;
-    if (Activation.mayAwait(context)) {
-      CallerContext.runLater(ofHandlers, () -> callCommitHandlers(data, revision));
+    if (Activation.mayAwait(context) && !data.hasCommitHandlers()) {
+      callCommitHandlers(data, revision);
+    } else if (Activation.mayAwait(context)) { // as a call of their own, so that no other's timeout interrupts them
+      Strands.beginCall(ofHandlers, Deadline.after(shared.ticker(), shared.options().getTurnTimeoutMs()),
+          () -> callCommitHandlers(data, revision));
       if (CallerContext.runLater(context, reply::run)) {
         return;
       }

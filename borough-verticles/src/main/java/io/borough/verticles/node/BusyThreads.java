@@ -1,6 +1,7 @@
 package io.borough.verticles.node;
 
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Strands;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StatusMessages.BusyThread;
 import io.borough.impl.message.StatusMessages.ThreadWork;
@@ -23,8 +24,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Measures the threads that do a node's work for each call: the event loops of its parts and of the application's
- * code, and those that apply the shards' logs. {@link ThreadShares} judges them. Workers and virtual threads are left
- * out, because their work moves from thread to thread.
+ * code, and those that apply the shards' logs. {@link ThreadShares} judges them. An instance on virtual threads
+ * counts as one thread, since its calls take turns. Workers are left out.
  *
  * <p>Threads: the watchdog's calls {@link #poll}; any may read. Bound: the threads that have work now.
  */
@@ -64,7 +65,16 @@ final class BusyThreads implements MetricSource {
     }
     readNanos = nowNanos;
     Map<Long, Set<ThreadWork>> works = worksByThread();
-    shares = shares.after(nowNanos, machine.processorTimes(works.keySet()));
+    ProcessorTimes times = machine.processorTimes(works.keySet());
+    Map<Long, Long> threadNanos = new TreeMap<>(times.threadNanos());
+    instances.accept((work, context) -> {
+      if (Strands.loadOf(context) instanceof Strands.Load load) {
+        works.put(load.id(), Set.of(work));
+        threadNanos.put(load.id(), load.busyNanos());
+      }
+    });
+    shares = shares.after(nowNanos,
+        new ProcessorTimes(times.processors(), times.processNanos(), times.idleNanos(), threadNanos));
     limiting = works.keySet().stream().filter(shares::limits)
         .map(thread -> new BusyThread(shares.percentOf(thread), List.copyOf(works.get(thread)))).toList();
     Map<ThreadWork, Integer> highest = new HashMap<>();

@@ -11,11 +11,13 @@ import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.ServiceActor;
 import io.borough.Turn;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.options.Transport;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
@@ -140,6 +142,31 @@ class BusyThreadsHttpTest {
     List<String> others = List.of("the functions of sum/*", "the handlers of echo/*", "the node's shards",
         "the writes of shard 1", "borough split");
     eventually(() -> String.join(" ", messagesLater()), all -> others.stream().allMatch(all::contains));
+  }
+
+  interface Oven {
+    void bake();
+  }
+
+  private final class OvenActor extends ServiceActor implements Oven {
+    @Override
+    public void bake() {
+      while (!stopping) {
+        Thread.yield();
+      }
+    }
+  }
+
+  @Test
+  void anInstanceOnVirtualThreadsCountsAsOneThread(@TempDir Path folder) {
+    start(folder, UnaryOperator.identity());
+    await(node.deployService("oven/*", Oven.class, OvenActor::new));
+    node.run(Oven.class, "oven/1", new RequestOptions().setTimeoutMs(60_000), Oven::bake);
+
+    eventually(() -> {
+      skippedMs.addAndGet(1_000);
+      return RawHttp.ask(port, "GET", "/metrics").text();
+    }, text -> text.lines().anyMatch(line -> line.matches("borough_threads_busy_percent.name=.oven/.*\\} [1-9].*")));
   }
 
   /** Needs half a minute in which other processes leave one and a half processors free. */

@@ -381,6 +381,7 @@ class HeldThreadsHttpTest {
       "WORKER, hang, has held up its instance", "EVENT_LOOP, hang, has blocked an event loop"})
   void oneMethodThatHoldsItsThreadIsNamedAndTheNodeStaysReady(ThreadingModel model, String method, String does) {
     deploy("slow", model);
+    deploy("healthy", ThreadingModel.VIRTUAL_THREAD);
     hold("slow/1", method.equals("spin") ? Slow::spin : Slow::hang);
 
     JsonObject item = awaitItem("HELD_THREAD", SLOW + "." + method + ", of the actors of slow/*, " + does);
@@ -389,6 +390,17 @@ class HeldThreadsHttpTest {
     eventually(this::log, text -> text.contains("A thread is held: " + SLOW + "." + method));
     assertRecovers();
     assertThat(log()).containsOnlyOnce("A thread is held").doesNotContain("cannot run turns");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"EVENT_LOOP", "WORKER"})
+  void aNodeWhoseOnlyInstanceIsHeldIsNotReady(ThreadingModel model) {
+    deploy("slow", model);
+    hold("slow/1", Slow::hang);
+
+    awaitItem("NO_TURNS", SLOW + ".hang, of the actors of slow/*");
+    readiness(503);
+    assertRecovers();
   }
 
   @Test

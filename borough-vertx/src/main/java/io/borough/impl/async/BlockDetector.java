@@ -2,10 +2,8 @@ package io.borough.impl.async;
 
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
-import java.util.concurrent.locks.AbstractOwnableSynchronizer;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.StampedLock;
 
 /**
  * Judges from samples whether the current task of a {@link SharedThread} has blocked. It counts samples and reads no
@@ -103,11 +101,10 @@ final class BlockDetector {
     return Verdict.RUNS;
   }
 
-  /** Returns whether a thread, which may be null, waits for a monitor or a lock. */
+  /** Returns whether a thread, which may be null, waits for a monitor, a lock, a queue or the like. */
   boolean isAtLock(Thread thread) {
-    return thread != null && isParked(thread) && (thread.getState() == Thread.State.BLOCKED
-        || LockSupport.getBlocker(thread) instanceof AbstractOwnableSynchronizer
-        || LockSupport.getBlocker(thread) instanceof StampedLock);
+    return thread != null && isParked(thread)
+        && (thread.getState() == Thread.State.BLOCKED || LockSupport.getBlocker(thread) != null);
   }
 
   private boolean isParked(Thread thread) {

@@ -45,6 +45,7 @@ final class SharedThread {
   private Worker current; // null when no task is ready
   private boolean monitored;
   private long taskCount; // of those that have begun or continued
+  private long busyNanos; // less the time at which the current thread has followed none
   private boolean closed;
   private boolean rejected; // the executor gives no more threads
 
@@ -53,6 +54,8 @@ final class SharedThread {
     private final ArrayDeque<Task> held = new ArrayDeque<>(0); // behind the blocked task
     String partition; // for reports; null unless it is the strand of an actor
     private Worker holder; // null unless a task has blocked
+    private Set<Worker> blockedTasks = Set.of(); // the holder, and those that have lost the strand
+    private Call latest; // that has begun, or null
     private int suspensions;
     private long maxHoldMs; // 0 when a blocked task holds the strand until it ends
     private long holds; // so far
@@ -63,7 +66,7 @@ final class SharedThread {
       execute(code, null);
     }
 
-    /** Does as {@link #execute(Runnable)} with the first task of a call, which gets a thread without locals. */
+    /** Does as {@link #execute(Runnable)} with the first task of a call. */
     void execute(Runnable code, Call call) {
       lock();
       try {
@@ -88,14 +91,13 @@ final class SharedThread {
     /**
      * Interrupts the threads of a call that are suspended or blocked.
      *
-     * @param anyBlocked whether the strand's blocked task is interrupted even if it is not the call's first one
+     * @param anyBlocked whether the strand's blocked tasks are interrupted too, except those that have begun other calls
      */
     void abandon(Call call, boolean anyBlocked) {
       locked(() -> {
         call.abandoned = true;
-        if (holder != null && (anyBlocked || holder.call == call)) {
-          holder.interrupt();
-        }
+        blockedTasks.stream().filter(each -> each.call == call || anyBlocked && each.call == null)
+            .forEach(Worker::interrupt);
         if (call.suspensions != null) {
           call.suspensions.forEach(each -> each.thread.interrupt());
         }
@@ -142,7 +144,7 @@ final class SharedThread {
     boolean isBusy() {
       lock();
       try {
-        return holder != null || suspensions > 0 || current != null && current.strand == this;
+        return !blockedTasks.isEmpty() || suspensions > 0 || current != null && current.strand == this;
       } finally {
         lock.unlock();
       }
@@ -177,11 +179,11 @@ final class SharedThread {
       turn.awaitTurn();
     }
 
-    /** Returns whether the strand's task was interrupted, and has not ended. */
+    /** Returns whether a task of the strand was interrupted, and has not ended. */
     boolean isStuck() {
       lock();
       try {
-        return holder != null && holder.interrupted;
+        return blockedTasks.stream().anyMatch(each -> each.interrupted);
       } finally {
         lock.unlock();
       }
@@ -193,6 +195,7 @@ final class SharedThread {
     private final Deadline deadline;
     private Set<Suspension> suspensions; // null before the first
     private boolean abandoned;
+    volatile boolean ownsCallbacks; // its deadline also holds for the later tasks of its strand
 
     Call(Deadline deadline) {
       this.deadline = deadline;
@@ -425,6 +428,7 @@ final class SharedThread {
       worker.isBlocked = false;
       worker.interrupted = false;
       blocked.remove(worker);
+      worker.strand.blockedTasks.remove(worker);
       if (worker.strand.overdue == worker) {
         worker.strand.overdue = null;
       }
@@ -455,7 +459,7 @@ final class SharedThread {
         next.strand.held.add(next);
         continue;
       }
-      boolean reuses = free != null && !(free.used && next.call != null); // Java cannot clear a thread's locals
+      boolean reuses = free != null && (!free.used || next.strand == main); // Java cannot clear a thread's locals
       Worker worker = waiting != null ? waiting : reuses ? free : new Worker();
       Runnable code = next.code;
       worker.task = ++taskCount;
@@ -465,19 +469,46 @@ final class SharedThread {
       } else {
         worker.strand = next.strand;
         worker.call = next.call;
+        next.strand.latest = next.call != null ? next.call : next.strand.latest;
         worker.used |= next.strand != main;
         if (!reuses && !start(() -> work(worker, code))) {
           continue;
         }
       }
+      if (current == null) {
+        busyNanos -= realNanos();
+      }
       current = worker;
-      if (!monitored && next.strand != main && environment.allowsThreadMonitor()) {
-        monitored = ThreadMonitor.watch(this);
+      if (next.strand != main) {
+        monitor();
       }
       return worker == free ? code : null;
     }
+    if (current != null) {
+      busyNanos += realNanos();
+    }
     current = null;
     return null;
+  }
+
+  private void monitor() {
+    if (!monitored && environment.allowsThreadMonitor()) {
+      monitored = ThreadMonitor.watch(this);
+    }
+  }
+
+  private long realNanos() {
+    return environment.allowsThreadMonitor() ? ThreadMonitor.nanos() : 0;
+  }
+
+  /** Returns for how long there has been a current thread, in all. */
+  long busyNanos() {
+    lock();
+    try {
+      return current == null ? busyNanos : busyNanos + realNanos();
+    } finally {
+      lock.unlock();
+    }
   }
 
   private boolean start(Runnable code) {
@@ -499,7 +530,7 @@ final class SharedThread {
     detector.measure(); // slow, so without the lock
     lock();
     try {
-      if (current == null && blocked.isEmpty()) {
+      if (current == null && doubted.isEmpty()) {
         monitored = false;
         ThreadMonitor.forget(this);
       } else {
@@ -528,7 +559,8 @@ final class SharedThread {
 
   private void sampleCurrent() {
     Thread thread = current == null || current.onMain || current.strand == main ? null : current.thread;
-    Call call = thread == null ? null : current.call;
+    Call latest = thread == null ? null : current.strand.latest;
+    Call call = latest == null ? null : current.call != null ? current.call : latest.ownsCallbacks ? latest : null;
     BlockDetector.Verdict verdict = detector.sample(thread, call == null ? null : call.deadline);
     if (verdict != BlockDetector.Verdict.RUNS) {
       // A call's owner abandons it, when it has ended the call.
@@ -541,6 +573,10 @@ final class SharedThread {
     worker.strand.holder = worker;
     worker.isBlocked = true;
     blocked.add(worker);
+    if (worker.strand.blockedTasks.isEmpty()) {
+      worker.strand.blockedTasks = new LinkedHashSet<>(2);
+    }
+    worker.strand.blockedTasks.add(worker);
     if (worker.strand.maxHoldMs > 0) {
       worker.strand.releaseLater(worker);
     }
@@ -570,6 +606,7 @@ final class SharedThread {
     if (holder != null && strand.suspensions > 0 && !holder.isDoubted) {
       holder.isDoubted = true;
       doubted.add(holder);
+      monitor();
     }
   }
 

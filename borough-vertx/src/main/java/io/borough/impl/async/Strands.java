@@ -58,12 +58,25 @@ public final class Strands {
    * @param own a duplicate of a strand that belongs to this call alone, as its copies will
    */
   public static void beginCall(Context own, Deadline deadline, Runnable code) {
+    beginCall(own, deadline, code, null);
+  }
+
+  /**
+   * Does as {@link #beginCall(Context, Deadline, Runnable)}.
+   *
+   * @param end until which the deadline also holds for the strand's later tasks, such as callbacks; may be null
+   */
+  public static void beginCall(Context own, Deadline deadline, Runnable code, Future<?> end) {
     StrandExecutor known = executorOf(own);
     if (known == null) {
       CallerContext.runLater(own, code);
       return;
     }
     SharedThread.Call call = new SharedThread.Call(deadline);
+    if (end != null) {
+      call.ownsCallbacks = true;
+      end.onComplete((_, _) -> call.ownsCallbacks = false);
+    }
     Contexts.locals(own).put(SharedThread.Call.class, call);
     try {
       known.strand.execute(() -> Contexts.dispatch(own, code, Runnable::run), call);
@@ -107,6 +120,19 @@ public final class Strands {
       Thread.currentThread().interrupt();
       return List.of();
     }
+  }
+
+  /**
+   * How long the strands of one verticle have kept their shared thread, as a thread's processor time would tell it.
+   *
+   * @param id is negative, and so that of no thread
+   */
+  public record Load(long id, long busyNanos) {}
+
+  /** Returns the load of all strands beside a context; null for a context that is no strand. */
+  public static Load loadOf(Context context) {
+    return executorOf(context) instanceof StrandExecutor known
+        ? new Load(-1L - System.identityHashCode(known.strands()), known.strands().thread.busyNanos()) : null;
   }
 
   /** Calls code of the main strand within the task that the calling thread runs on a strand. */

@@ -42,6 +42,11 @@ final class ThreadMonitor {
     return monitor != null;
   }
 
+  /** Returns the real time, in which the monitor works. */
+  static long nanos() {
+    return System.nanoTime();
+  }
+
   static void forget(SharedThread thread) {
     WATCHED.remove(thread);
   }
@@ -50,7 +55,11 @@ final class ThreadMonitor {
     while (!WATCHED.isEmpty() || awaitWork()) {
       long pauseNanos = SAMPLE_NANOS;
       for (SharedThread each : WATCHED) {
-        pauseNanos = Math.min(pauseNanos, each.sample());
+        try {
+          pauseNanos = Math.min(pauseNanos, each.sample());
+        } catch (OutOfMemoryError e) {
+          // the next sample may succeed, and without this thread no blocked task would be found again
+        }
       }
       for (long until = System.nanoTime() + pauseNanos; pauseNanos > 0; pauseNanos = until - System.nanoTime()) {
         LockSupport.parkNanos(pauseNanos); // a new thread to watch does not shorten the samples of the others

@@ -4,6 +4,8 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -112,6 +114,13 @@ final class WatchedFuture<T> extends DerivingFuture<T> {
   public T await(long timeout, TimeUnit unit) throws TimeoutException {
     operations.checkMayAwait();
     return super.await(timeout, unit);
+  }
+
+  @Override
+  public CompletionStage<T> toCompletionStage() {
+    CompletableFuture<T> stage = new AwaitingStage<>();
+    onComplete(stage::complete, stage::completeExceptionally);
+    return stage;
   }
 
   @Override

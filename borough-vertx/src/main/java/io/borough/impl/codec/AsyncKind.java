@@ -13,7 +13,7 @@ public enum AsyncKind {
       "Take a List of the items, and write the stream to Borough.sink, which makes a call for each batch. Bytes can"
           + " also go into a blob or to a request handler",
       "Declare ReadStream<T>, ItemStream<T> or Flow.Publisher<T>, or a Future of one. A Multi is a Flow.Publisher,"
-          + " and FlowAdapters.toFlowPublisher converts a Flowable or a Flux",
+          + " and FlowAdapters.toFlowPublisher converts a Flowable or a Flux. ItemStream.of converts a Stream",
       "io.vertx.core.streams.ReadStream", "java.util.concurrent.Flow$Publisher", "org.reactivestreams.Publisher",
       "io.reactivex.rxjava3.core.ObservableSource", "io.reactivex.ObservableSource", "kotlinx.coroutines.flow.Flow",
       "kotlinx.coroutines.channels.ReceiveChannel", "java.util.stream.BaseStream", "java.io.InputStream"),

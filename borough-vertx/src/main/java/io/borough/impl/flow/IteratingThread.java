@@ -6,11 +6,11 @@ import io.borough.impl.log.EscapingLog;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
+import java.lang.ref.Cleaner;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -20,21 +20,20 @@ import java.util.function.Consumer;
  * closing. So the iterator may block, and may hold locks and thread-local values. The thread has no context, and
  * therefore finds no turn.
  *
- * <p>While nothing is requested, the thread holds its stream only weakly, and it ends when nobody else holds it.
+ * <p>While nothing is requested, the thread holds its stream only weakly. The source is closed when nobody holds it.
  *
  * <p>Thread: any; the lock guards the fields.
  */
 final class IteratingThread<T> implements Closeable {
   private static final EscapingLog LOG = new EscapingLog(IteratingThread.class);
-  /** The pauses between two looks at a stream that requests nothing double from the first to the last. */
-  private static final long FIRST_PAUSE_MS = 100;
-  private static final long LAST_PAUSE_MS = 60_000;
+  private static final Cleaner DROPPED = Cleaner.create();
 
   private final WeakReference<IteratedStream<T>> stream;
   private final Source<T> source;
   private final AutoCloseable resource; // or null
   private final Context verticle; // or null
   private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+  private Cleaner.Cleanable watch; // null while there is nothing to close
   private Thread thread; // null until it is needed
   private IteratedStream<T> requester; // null while nothing is requested
   private int requested;
@@ -77,12 +76,22 @@ final class IteratingThread<T> implements Closeable {
     this.source = source;
     this.resource = resource;
     this.verticle = verticle;
+    if (resource != null) {
+      watch(stream);
+    }
+  }
+
+  private synchronized void watch(IteratedStream<T> held) {
+    if (watch == null) {
+      watch = DROPPED.register(held, () -> cancel(new GivenUp()));
+    }
   }
 
   /** Asks for more items, after all that were requested have been taken. */
   synchronized void request(int count) {
     requested = count;
     requester = stream.get();
+    watch(requester);
     proceed();
   }
 
@@ -137,6 +146,7 @@ final class IteratingThread<T> implements Closeable {
     synchronized (this) {
       finished = true;
       failure = failure != null ? failure : thrown;
+      watch.clean();
     }
     wakeStream();
   }
@@ -172,8 +182,8 @@ final class IteratingThread<T> implements Closeable {
   private void give(T item) {
     leaveIterator();
     T kept = Sources.keep(Objects.requireNonNull(item, "a stream has no nulls"));
-    for (long pauseMs = FIRST_PAUSE_MS; !mayGive(); pauseMs = Math.min(2 * pauseMs, LAST_PAUSE_MS)) {
-      LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(pauseMs));
+    while (!mayGive()) {
+      LockSupport.park(this);
     }
     if (add(kept)) {
       Thread.yield(); // an iterator that computes more slowly than it is read would never free its carrier
@@ -182,7 +192,7 @@ final class IteratingThread<T> implements Closeable {
   }
 
   private synchronized boolean mayGive() {
-    if (failure != null || stream.refersTo(null)) {
+    if (failure != null) {
       throw new GivenUp();
     }
     return requested > 0;

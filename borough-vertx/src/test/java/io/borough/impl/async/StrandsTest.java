@@ -60,14 +60,14 @@ class StrandsTest {
 
   /** Actors of one instance may share unsynchronized state, and a call costs no change of threads. */
   @Test
-  void tasksThatDoNotBlockRunInTheirOrderOnOneThread() {
+  void tasksThatDoNotBlockRunInTheirOrderEachOnAThreadOfItsOwn() {
     List<Context> strands = IntStream.range(0, 10).mapToObj(each -> Strands.beside(main)).toList();
     List<Future<Thread>> ran = await(on(main, () -> strands.stream().map(strand -> on(strand, () -> {
       events.add("strand " + strands.indexOf(strand));
       return Thread.currentThread();
     })).toList()));
 
-    assertThat(await(Future.all(ran)).<Thread>list()).containsOnly(ran.get(0).result());
+    assertThat(await(Future.all(ran)).<Thread>list()).doesNotHaveDuplicates();
     assertThat(events).containsExactlyElementsOf(IntStream.range(0, 10).mapToObj(each -> "strand " + each).toList());
   }
 

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -120,6 +121,16 @@ class IteratedStreamTest {
       return cursor.closed.future().isComplete();
     });
     cursor.assertClosedByItsOneThread();
+  }
+
+  @Test
+  void aStreamThatIsDroppedUnreadClosesItsSource() {
+    AtomicBoolean closed = new AtomicBoolean();
+    ItemStream.of(Stream.of(1).onClose(() -> closed.set(true)));
+    Awaitility.await().atMost(Futures.PATIENCE).until(() -> {
+      System.gc();
+      return closed.get();
+    });
   }
 
   /** Such a reader is a write queue that each item fills. */

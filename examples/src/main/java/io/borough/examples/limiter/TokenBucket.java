@@ -2,7 +2,6 @@ package io.borough.examples.limiter;
 
 import io.borough.ServiceActor;
 import io.borough.error.HandlerException;
-import io.vertx.core.Future;
 
 /** Lets one call a second pass, and twenty after a pause. Writes nothing: another node begins with a full bucket. */
 public final class TokenBucket extends ServiceActor implements Limiter {
@@ -13,19 +12,18 @@ public final class TokenBucket extends ServiceActor implements Limiter {
   private long filledMs;
 
   @Override
-  public Future<Void> take() {
+  public void take() {
     tokens = tokensNow();
     filledMs = turn().now().toEpochMilli();
     if (tokens < 1) {
       throw new HandlerException(429, "RATE_LIMITED", "one call a second is allowed"); // the fields stay as they are
     }
     tokens--;
-    return Future.succeededFuture();
   }
 
   @Override
-  public Future<Integer> remaining() { // shared: it reads the fields, and changes none
-    return Future.succeededFuture((int) tokensNow());
+  public int remaining() { // shared: it reads the fields, and changes none
+    return (int) tokensNow();
   }
 
   private double tokensNow() {

@@ -37,23 +37,23 @@ class LimiterTest {
   /** A refusal that ended the actor would fill the bucket again. */
   private static Limiter emptied(Borough borough, String key) {
     Limiter limiter = borough.service(Limiter.class, key);
-    List<Future<Void>> calls = Stream.generate(limiter::take).limit(60).toList();
+    List<Future<Void>> calls = Stream.generate(() -> borough.run(Limiter.class, key, Limiter::take)).limit(60).toList();
     Future.join(calls).otherwiseEmpty().await();
     assertThat(calls.stream().filter(Future::succeeded).count()).isBetween(20L, 50L); // one more for each second
     assertThat(calls.stream().filter(Future::failed).map(Future::cause)).allSatisfy(refused ->
         assertThat(((HandlerException) refused).reason()).isEqualTo("RATE_LIMITED"));
-    assertThat(limiter.remaining().await()).isLessThan(19);
+    assertThat(limiter.remaining()).isLessThan(19);
     return limiter;
   }
 
   @Test
   void aDayFillsTheBucketAndNoMore(Borough borough, TestClock clock) {
     Limiter ada = emptied(borough, "limit/ada");
-    borough.service(Limiter.class, "limit/other").take().await();
+    borough.service(Limiter.class, "limit/other").take();
 
     clock.advance(Duration.ofDays(1));
 
-    assertThat(ada.remaining().await()).isEqualTo(20);
+    assertThat(ada.remaining()).isEqualTo(20);
   }
 
   @Test
@@ -62,6 +62,6 @@ class LimiterTest {
 
     cluster.deposeLeaderOf("limit/bob");
 
-    assertThat(bob.remaining().await()).isEqualTo(20);
+    assertThat(bob.remaining()).isEqualTo(20);
   }
 }

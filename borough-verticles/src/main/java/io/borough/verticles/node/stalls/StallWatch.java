@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -29,9 +30,9 @@ import org.slf4j.Logger;
  * Names the application's methods that hold a thread for long, in the log and for the status, and judges whether the
  * node can run turns. Calls do nothing for it: it finds their threads by polling.
  *
- * <p>The node cannot run turns when no virtual thread gets a carrier, or when all its instances are on event loops and
- * these are all held. A method that holds up only some instances leaves the node ready, because the same method may
- * hang on every node. For the same reason one held event loop never suffices.
+ * <p>The node cannot run turns when no virtual thread gets a carrier, or when all its instances are on event loops or
+ * workers and these are all held. A method that holds up only some instances leaves the node ready, because the same
+ * method may hang on every node.
  *
  * <p>Threads: the watchdog's calls {@link #poll}; any may read.
  */
@@ -39,13 +40,13 @@ public final class StallWatch {
   private static final Logger LOG = EscapingLogger.of(StallWatch.class);
   /** 3 s: less than the default deadline of a call, so that the cause is known when calls begin to fail. */
   private static final long HELD_MS = 3_000;
-  /** 10 s, as for a long turn: a virtual thread that waits holds up only its own call. */
+  /** 10 s, as for a long turn: a virtual thread or a worker may rightly wait. */
   private static final long WAITING_MS = 10_000;
   /** Polls count beside the time, because a pause of the whole process is only one poll. */
   private static final int LEAST_POLLS = 4;
   private static final long DUMP_MS = 30_000; // between two dumps of the threads during one stall
   private static final String NO_CARRIER = "no virtual thread gets a carrier thread";
-  private static final String NO_LOOP = "all event loops of its services and handlers are blocked";
+  private static final String NO_LOOP = "all threads of its services and handlers are blocked";
 
   private final Ticker ticker;
   private final Consumer<BiConsumer<ThreadWork, Context>> instances;
@@ -115,13 +116,13 @@ public final class StallWatch {
     boolean noCarrier = standstill != null && standstill.reaches(HELD_MS);
     List<Hold> lasting = lasting(Stream.concat(platform.poll(onPlatform).stream(), ofVirtual.stream()
         .filter(hold -> !noCarrier || hold.kind().equals(HeldThread.CARRIER)))); // no sleep ends without a carrier
-    boolean noLoop = onVirtual.isEmpty() && platform.queues() > 1
-        && lasting.stream().filter(hold -> hold.kind().equals(HeldThread.EVENT_LOOP)).count() == platform.queues();
-    String atFault = noCarrier ? HeldThread.CARRIER : noLoop ? HeldThread.EVENT_LOOP : null;
+    boolean noLoop = onVirtual.isEmpty() && platform.queues() > 0 && platform.queues() == lasting.stream()
+        .filter(hold -> hold.kind().equals(HeldThread.EVENT_LOOP) || ages.get(hold).reaches(WAITING_MS)).count();
+    Predicate<Hold> atFault = hold -> noLoop || noCarrier && hold.kind().equals(HeldThread.CARRIER);
     List<Finding> findings = new ArrayList<>();
-    lasting.stream().sorted(Comparator.comparing((Hold hold) -> !hold.kind().equals(atFault))
+    lasting.stream().sorted(Comparator.comparing((Hold hold) -> !atFault.test(hold))
             .thenComparing(hold -> hold.kind().equals(HeldThread.WAITING)))
-        .map(hold -> findingOf(hold, List.of(hold.thread().getStackTrace()), ages.get(hold), atFault))
+        .map(hold -> findingOf(hold, List.of(hold.thread().getStackTrace()), ages.get(hold), atFault.test(hold)))
         .filter(Objects::nonNull).limit(HeldThread.MAX_NAMED).forEach(findings::add);
     if (noCarrier) {
       findings.addAll(0, strangers());
@@ -156,15 +157,15 @@ public final class StallWatch {
     ages.keySet().stream().filter(hold -> hold.kind().equals(HeldThread.CARRIER))
         .forEach(own -> mounted.remove(own.thread().threadId()));
     Hold unknown = new Hold(HeldThread.CARRIER, null, null, null, null);
-    return mounted.values().stream().map(stack -> findingOf(unknown, stack, standstill, HeldThread.CARRIER))
+    return mounted.values().stream().map(stack -> findingOf(unknown, stack, standstill, true))
         .filter(Objects::nonNull).limit(HeldThread.MAX_NAMED).toList();
   }
 
   /** Returns null for a thread without code of the application, as one that gets no processor. */
-  private static Finding findingOf(Hold hold, List<StackTraceElement> stack, Age age, String kindAtFault) {
+  private static Finding findingOf(Hold hold, List<StackTraceElement> stack, Age age, boolean atFault) {
     ApplicationFrames frames = ApplicationFrames.of(stack);
     return frames == null ? null : new Finding(new HeldThread(hold.kind(), frames.method(), frames.place(), hold.work(),
-        hold.partition(), age.ms(), hold.kind().equals(kindAtFault)), stack, age);
+        hold.partition(), age.ms(), atFault), stack, age);
   }
 
   /** Logs last, because a logger may wait for a lock. */

@@ -4,9 +4,12 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.PartitionActor;
+import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Shared;
 import io.borough.Table;
+import io.borough.Turn;
 import io.borough.Value;
 import io.borough.error.ErrorCode;
 import io.borough.options.ActorOptions;
@@ -24,6 +27,9 @@ import java.net.URLClassLoader;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Vector;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -88,6 +94,12 @@ class BlockingServicesTest {
     @Override
     public String look(String work) {
       return run(work);
+    }
+
+    boolean onCommit(Runnable code) {
+      count.update(before -> before + 1);
+      turn().onCommit(_ -> code.run());
+      return true;
     }
 
     Desk other(String name) {
@@ -358,6 +370,126 @@ class BlockingServicesTest {
 
     assertThat(await(Future.all(IntStream.range(0, 100).mapToObj(each -> run(each, setting)).toList())).list())
         .containsOnly("null");
+  }
+
+  @Test
+  void noCommitHandlerSeesTheThreadLocalOfACall() {
+    deploy(new ActorOptions());
+    ThreadLocal<String> local = new ThreadLocal<>();
+    Work setting = actor -> {
+      local.set("a call's");
+      return actor.onCommit(() -> events.add(String.valueOf(local.get())));
+    };
+
+    await(Future.all(IntStream.range(0, 300).mapToObj(each -> run(each % 30, setting)).toList()));
+
+    Awaitility.await().until(() -> events.size() == 300);
+    assertThat(events).containsOnly("null");
+  }
+
+  @Test
+  void aStageOfARowThatIsNotInMemoryCanBeJoined() {
+    deploy(new ActorOptions());
+
+    assertThat(await(run("a", actor -> actor.rows.get("x").toCompletionStage().toCompletableFuture().get()
+        + actor.rows.get("y").toCompletionStage().thenApply(row -> "!").toCompletableFuture().join())))
+        .isEqualTo("null!");
+  }
+
+  @Test
+  void theTimeoutOfATurnSparesTheCommitHandlerBeforeIt() {
+    deploy(new ActorOptions());
+    await(run("a", actor -> actor.onCommit(() -> {
+      gate.acquireUninterruptibly();
+      events.add("interrupted: " + Thread.interrupted());
+    })));
+    Awaitility.await().until(gate::hasQueuedThreads);
+    String late = named(actor -> "late");
+
+    failure(NODE.borough().call(Desk.class, prefix + "a", new RequestOptions().setTimeoutMs(300), at -> at.run(late)));
+    assertServes("a");
+    gate.release();
+
+    awaitEvent("interrupted: false");
+  }
+
+  @Test
+  void readsOfOnePartitionAwaitWithAConnectionOfAPool() {
+    deploy(new ActorOptions());
+    assertServes("a");
+    BlockingQueue<String> pool = new ArrayBlockingQueue<>(1, false, List.of("connection"));
+    Work using = actor -> {
+      String connection = pool.take();
+      NODE.vertx().timer(50).await();
+      return pool.add(connection);
+    };
+
+    assertThat(await(Future.all(look("a", using), look("a", using), look("a", using))).list()).containsOnly("true");
+  }
+
+  @Test
+  void aReadThatHasLeftItsActorToAnotherIsInterruptedAtItsTimeout() {
+    deploy(virtual(600_000));
+    assertServes("a");
+    Promise<Void> resumed = Promise.promise();
+    Future<String> first = look("a", actor -> events.add("awaits") ? resumed.future().await() : null);
+    awaitEvent("awaits");
+    String waiting = named(actor -> {
+      try {
+        resumed.complete();
+        gate.acquire();
+        return "";
+      } catch (InterruptedException e) {
+        return events.add("interrupted");
+      }
+    });
+
+    NODE.borough().call(Desk.class, prefix + "a", new RequestOptions().setTimeoutMs(SHORT_MS), at -> at.look(waiting));
+
+    await(first);
+    awaitEvent("interrupted");
+  }
+
+  @Test
+  void aCallbackThatComputesHoldsOthersUpOnlyUntilItsCallsTimeout() {
+    deployment = await(NODE.borough().deployActor(prefix + "*", () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        return turn.partition().endsWith("a") ? NODE.vertx().timer(1).map(_ -> Payload.of(spin()))
+            : Future.succeededFuture(Payload.of("served"));
+      }
+    }, virtual(600_000)));
+    NODE.borough().request(prefix + "a", Payload.of(""), new RequestOptions().setTimeoutMs(SHORT_MS));
+    awaitEvent("spins");
+
+    assertThat(await(NODE.borough().request(prefix + "b", Payload.of(""), patient())).body(String.class))
+        .isEqualTo("served");
+  }
+
+  /** Has a getter that waits for the lock of its list. */
+  record Lines(List<String> lines) {}
+
+  @Test
+  void aReplyWhoseEncodingWaitsForALockStopsNoCall() {
+    List<String> lines = new Vector<>(List.of("line"));
+    deployment = await(NODE.borough().deployActor(prefix + "*", () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        if (turn.partition().endsWith("a")) {
+          synchronized (lines) {
+            events.add("locked");
+            NODE.vertx().timer(300).await();
+          }
+        }
+        return Future.succeededFuture(Payload.of(new Lines(lines)));
+      }
+    }, virtual(600_000)));
+    Future<Payload> locking = NODE.borough().request(prefix + "a", Payload.of(""), patient());
+    awaitEvent("locked");
+
+    assertThat(await(NODE.borough().request(prefix + "b", Payload.of(""), patient())).body(Lines.class).lines())
+        .containsExactly("line");
+    await(locking);
   }
 
   @Test

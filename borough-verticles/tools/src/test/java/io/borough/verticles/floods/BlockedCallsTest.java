@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -53,7 +54,7 @@ class BlockedCallsTest {
 
   /** Calls the stock of its own number. */
   public interface Buyer {
-    long buy(int number);
+    long buy(int number, long round);
 
     @Shared
     long bought();
@@ -80,9 +81,9 @@ class BlockedCallsTest {
     private final Value<Long> count = declareValue("count", Long.class, 0L);
 
     @Override
-    public long buy(int number) {
-      long taken = turn().service(Stock.class, "stock/" + number, once("take")).take();
-      return count.update(before -> before + taken);
+    public long buy(int number, long round) {
+      turn().service(Stock.class, "stock/" + number, once("take " + round)).take();
+      return count.update(before -> before + 1);
     }
 
     @Override
@@ -150,20 +151,12 @@ class BlockedCallsTest {
   void eachCallCountsOnceThroughARedeploymentAndAKillBesideAHangAndTwoComputingTasks() throws Exception {
     client.service(Buyer.class, "buyer/printing").compute();
     AtomicInteger done = new AtomicInteger();
+    AtomicBoolean calm = new AtomicBoolean();
+    long[] bought = new long[PARTITIONS];
     try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
       try {
-        callers.submit(() -> {
-          while (done.get() < PARTITIONS) {
-            client.run(Buyer.class, "buyer/hanging", Buyer::hang).otherwiseEmpty().await();
-            TimeUnit.SECONDS.sleep(1);
-          }
-          return null;
-        });
-        List<java.util.concurrent.Future<Long>> all = IntStream.range(0, PARTITIONS).mapToObj(i -> callers.submit(() -> {
-          long count = retried(() -> client.service(Buyer.class, "buyer/" + i, once("buy")).buy(i));
-          done.incrementAndGet();
-          return count;
-        })).toList();
+        callers.submit(() -> keepHanging(calm));
+        var all = IntStream.range(0, PARTITIONS).mapToObj(i -> callers.submit(() -> buyUntil(calm, i, done))).toList();
 
         awaitDone(done, PARTITIONS / 10);
         for (ForkedNode node : cluster.nodes()) {
@@ -174,9 +167,9 @@ class BlockedCallsTest {
         cluster.node(0).kill();
         cluster.restore();
         System.out.println(done + " calls had ended after the kill");
-        awaitDone(done, PARTITIONS);
-        for (java.util.concurrent.Future<Long> each : all) {
-          assertThat(each.get()).isOne();
+        calm.set(true);
+        for (int i = 0; i < PARTITIONS; i++) {
+          bought[i] = all.get(i).get();
         }
       } finally {
         callers.shutdownNow();
@@ -186,9 +179,30 @@ class BlockedCallsTest {
       List<Future<Long>> counts = IntStream.range(i, Math.min(PARTITIONS, i + 1_000)).boxed()
           .flatMap(each -> Stream.of(client.call(Buyer.class, "buyer/" + each, patient(), Buyer::bought),
               client.call(Stock.class, "stock/" + each, patient(), Stock::taken))).toList();
-      assertThat(await(Future.all(counts)).<Long>list()).containsOnly(1L);
+      assertThat(await(Future.all(counts)).<Long>list()).isEqualTo(IntStream.range(i, i + counts.size() / 2).boxed()
+          .flatMap(each -> Stream.of(bought[each], bought[each])).toList());
     }
     assertThat(cluster.nodes()).allMatch(ForkedNode::isAlive).noneMatch(node -> node.errors().contains("OutOfMemory"));
+  }
+
+  private Void keepHanging(AtomicBoolean calm) throws InterruptedException {
+    while (!calm.get()) {
+      client.run(Buyer.class, "buyer/hanging", Buyer::hang).otherwiseEmpty().await();
+      TimeUnit.SECONDS.sleep(1);
+    }
+    return null;
+  }
+
+  /** Keeps one call of a partition open until the faults are over, and returns how many there were. */
+  private long buyUntil(AtomicBoolean calm, int number, AtomicInteger done) throws InterruptedException {
+    long count = 0;
+    do {
+      long round = ++count;
+      assertThat(retried(() -> client.service(Buyer.class, "buyer/" + number, once("buy " + round)).buy(number, round)))
+          .isEqualTo(round);
+      done.incrementAndGet();
+    } while (!calm.get());
+    return count;
   }
 
   private void awaitDone(AtomicInteger done, int count) {

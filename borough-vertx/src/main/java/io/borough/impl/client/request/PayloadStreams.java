@@ -57,6 +57,9 @@ public final class PayloadStreams {
   private volatile ReaderFault readerFault; // null on the caller's side
   private boolean answersBus; // the request has come from an exposed address
   private boolean answersRecord; // and was a record without a codec there
+  private volatile Prepared prepared; // or null
+
+  private record Prepared(Object body, BodyCodec.Encoded encoded, RuntimeException failure) {}
 
   /**
    * Makes the payload codec of one request, without streams.
@@ -135,12 +138,29 @@ public final class PayloadStreams {
     return parts;
   }
 
+  /** Runs the application's code that encodes a body, ahead of {@link #encode}, which has the outcome. Thread: any. */
+  public void prepare(Payload payload) {
+    Object body = payload.rawBody();
+    try {
+      prepared = new Prepared(body, BodyCodec.encode(body), null);
+    } catch (RuntimeException e) {
+      prepared = new Prepared(body, null, e);
+    } catch (Error e) { // it is thrown again when the body is encoded
+      prepared = null;
+    }
+  }
+
   private BodyCodec.Encoded encoded(Object body) {
-    BodyCodec.Encoded encoded = BodyCodec.encode(body);
+    Prepared known = prepared instanceof Prepared last && last.body() == body ? last : null;
+    prepared = null;
+    if (known != null && known.failure() != null) {
+      throw known.failure();
+    }
+    BodyCodec.Encoded encoded = known != null ? known.encoded() : BodyCodec.encode(body);
     int bytes = encoded.bytes().length();
     if (bytes > maxBodyBytes) {
       throw ErrorCode.PAYLOAD_TOO_LARGE.failure("a body of " + bytes + " bytes; at most " + maxBodyBytes
-          + " (maxBatchBytes): send more as a stream");
+          + " (maxBatchBytes): send more as a stream, which ItemStream.of makes of an Iterable");
     }
     return encoded;
   }
