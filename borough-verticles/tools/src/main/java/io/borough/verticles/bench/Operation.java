@@ -46,6 +46,8 @@ public enum Operation {
   WATCH("changes"),
   /** Adds to a service's cart of ten products, a declared value in JSON, and gets its content back. */
   CART("operations"),
+  /** Adds to such a cart on an event loop. */
+  LOOPCART("operations"),
   /** Reads such a cart by a shared method. */
   READCART("operations"),
   /** Gets and puts a row of a service's table. */
@@ -86,7 +88,7 @@ public enum Operation {
   /** Returns whether the operation is one of {@link ServiceOperations}. */
   boolean callsService() {
     return switch (this) {
-      case CART, READCART, ROW, COUNT, COUNTID, HTTPCOUNT, HTTPCOUNTID, MILLION, TRANSFER, WORKFLOW -> true;
+      case CART, LOOPCART, READCART, ROW, COUNT, COUNTID, HTTPCOUNT, HTTPCOUNTID, MILLION, TRANSFER, WORKFLOW -> true;
       default -> false;
     };
   }

@@ -7,6 +7,7 @@ import io.borough.verticles.bench.service.CartService;
 import io.borough.verticles.bench.service.CartService.Content;
 import io.borough.verticles.bench.service.CartService.Item;
 import io.borough.verticles.bench.service.CounterService;
+import io.borough.verticles.bench.service.LoopCartService;
 import io.borough.verticles.bench.service.StockService;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -50,9 +51,9 @@ final class ServiceOperations {
   private final HttpClient http;
   private final SplittableRandom random = Workload.random();
   private final Map<String, Tallies> tallies = new HashMap<>();
+  private final Map<String, Integer> filledCarts = new HashMap<>(); // by their prefix
   private final Transfers transfers = new Transfers(new TypedAccounts());
   private WorkflowRuns workflows; // null until it is needed, since its module may be missing
-  private int filledCarts;
   private int lastOfMillion;
 
   ServiceOperations(Borough borough, Context context, Workload workload, List<URI> gateways) {
@@ -67,6 +68,7 @@ final class ServiceOperations {
   static List<String> nodeFlags(List<Operation> operations) {
     return operations.stream().map(operation -> switch (operation) {
       case CART, READCART -> actorFlags(CartService.PREFIX, CartService.Actor.class);
+      case LOOPCART -> actorFlags(LoopCartService.PREFIX, LoopCartService.Actor.class);
       case ROW -> actorFlags(StockService.PREFIX, StockService.Actor.class);
       case COUNT, COUNTID, HTTPCOUNT, HTTPCOUNTID, MILLION ->
           actorFlags(CounterService.PREFIX, CounterService.Actor.class);
@@ -82,11 +84,12 @@ final class ServiceOperations {
 
   /** Returns the step of an operation. Blocks while it fills the carts, so the command's thread calls it. */
   LoadGenerator.Step of(Operation operation) {
-    if (operation == Operation.CART || operation == Operation.READCART) {
-      Future.future(filled -> context.runOnContext(now -> fillCarts().<Object>mapEmpty().onComplete(filled))).await();
+    String carts = operation == Operation.LOOPCART ? LoopCartService.PREFIX : CartService.PREFIX;
+    if (operation == Operation.CART || operation == Operation.READCART || operation == Operation.LOOPCART) {
+      Future.future(done -> context.runOnContext(now -> fillCarts(carts).<Object>mapEmpty().onComplete(done))).await();
     }
     Supplier<Future<Void>> call = switch (operation) {
-      case CART -> this::addToCart;
+      case CART, LOOPCART -> () -> addToCart(carts);
       case READCART -> this::readCart;
       case ROW -> this::changeRow;
       case COUNT -> this::count;
@@ -105,34 +108,36 @@ final class ServiceOperations {
     return tallies.computeIfAbsent(name, first -> new Tallies(name, counters));
   }
 
-  private Future<?> fillCarts() {
-    return Future.all(IntStream.range(0, FILLING_CALLS).mapToObj(i -> Future.<Void>future(this::fillNext)).toList());
+  private Future<?> fillCarts(String prefix) {
+    return Future.all(IntStream.range(0, FILLING_CALLS)
+        .mapToObj(i -> Future.<Void>future(lane -> fillNext(prefix, lane))).toList());
   }
 
-  private void fillNext(Promise<Void> lane) {
-    if (filledCarts == workload.partitions()) {
+  private void fillNext(String prefix, Promise<Void> lane) {
+    if (filledCarts.getOrDefault(prefix, 0) == workload.partitions()) {
       lane.complete();
       return;
     }
-    String name = CartService.PREFIX + filledCarts++;
+    String name = prefix + (filledCarts.merge(prefix, 1, Integer::sum) - 1);
     Future<Content> filled = Future.succeededFuture();
     for (Item item : ITEMS) {
       filled = filled.compose(before -> borough.call(CartService.class, name, FILLING, cart -> cart.add(item)));
     }
-    filled.onComplete(content -> fillNext(lane), lane::fail);
+    filled.onComplete(content -> fillNext(prefix, lane), lane::fail);
   }
 
-  private Future<Void> addToCart() {
+  /** Both services of carts are the same on the wire. */
+  private Future<Void> addToCart(String prefix) {
     int number = random.nextInt(workload.partitions());
     Item item = ITEMS.get(random.nextInt(ITEMS.size()));
-    return tallies("cart", workload.partitions()).add(number, () -> borough
-        .call(CartService.class, CartService.PREFIX + number, cart -> cart.add(item))
+    return tallies(prefix, workload.partitions()).add(number, () -> borough
+        .call(CartService.class, prefix + number, cart -> cart.add(item))
         .map(ServiceOperations::addedPieces));
   }
 
   private Future<Void> readCart() {
     int number = random.nextInt(workload.partitions());
-    return tallies("cart", workload.partitions()).read(number, () -> borough
+    return tallies(CartService.PREFIX, workload.partitions()).read(number, () -> borough
         .call(CartService.class, CartService.PREFIX + number, CartService::content)
         .map(ServiceOperations::addedPieces));
   }

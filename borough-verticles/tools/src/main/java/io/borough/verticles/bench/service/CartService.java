@@ -29,22 +29,26 @@ public interface CartService {
   }
 
   /** The pieces of each product. */
-  record Content(Map<String, Integer> items) {}
+  record Content(Map<String, Integer> items) {
+    private static final int MAX_PRODUCTS = 100;
+
+    Content plus(Item item) {
+      Map<String, Integer> more = new TreeMap<>(items);
+      more.merge(item.product(), item.count(), Integer::sum);
+      if (more.size() > MAX_PRODUCTS) {
+        throw new HandlerException(409, "CART_FULL", "a cart has at most " + MAX_PRODUCTS + " products");
+      }
+      return new Content(more);
+    }
+  }
 
   /** A cart in its partition. */
   final class Actor extends ServiceActor implements CartService {
-    private static final int MAX_PRODUCTS = 100;
-
     private final Value<Content> content = declareValue("content", Content.class, new Content(Map.of()));
 
     @Override
     public Content add(Item item) {
-      Map<String, Integer> items = new TreeMap<>(content.get().items());
-      items.merge(item.product(), item.count(), Integer::sum);
-      if (items.size() > MAX_PRODUCTS) {
-        throw new HandlerException(409, "CART_FULL", "a cart has at most " + MAX_PRODUCTS + " products");
-      }
-      content.set(new Content(items));
+      content.set(content.get().plus(item));
       return content();
     }
 

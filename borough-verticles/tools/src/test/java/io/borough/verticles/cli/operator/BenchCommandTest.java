@@ -29,7 +29,7 @@ class BenchCommandTest {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json",
         "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,send,fanin,task,stream,scan,localget,"
             + "catchup,watch,viewturn,totalturn,total,cart,readcart,row,count,countid,httpcount,httpcountid,million,"
-            + "transfer,workflow,idle", "--rate", "200",
+            + "loopcart,transfer,workflow,idle", "--rate", "200",
         "--inflight", "4", "--keys", "1001",
         "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.3", "--warmup", "0.1",
         "--min-operations", "1");
