@@ -12,6 +12,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>Thread: any that holds the shared thread's lock.
  */
 final class BlockDetector {
+  /** The pause while tasks end quickly. Each sample wakes the monitor, which costs the calls processor time. */
+  static final long CALM_SAMPLE_NANOS = 5_000_000;
+  /** The pause while a task waits or lasts, so that the counts below are milliseconds. */
+  private static final long SAMPLE_NANOS = 1_000_000;
   /** The pause after a blocked thread was found. It doubles with each sample, so many such threads are found soon. */
   private static final long FIRST_SAMPLE_NANOS = 1 << 15;
   /** A shorter wait, as for a logger's lock, does not let a task overlap with others. */
@@ -69,7 +73,8 @@ final class BlockDetector {
   }
 
   long pauseNanos() {
-    return FIRST_SAMPLE_NANOS << Math.min(calmSamples, Byte.SIZE);
+    return calmSamples == ALERT_SAMPLES && parkedSamples == 0 && taskSamples <= 1 ? CALM_SAMPLE_NANOS
+        : Math.min(SAMPLE_NANOS, FIRST_SAMPLE_NANOS << Math.min(calmSamples, Byte.SIZE));
   }
 
   /** Reads the CPU time that the next sample needs. Thread: the monitor, without the lock. */

@@ -30,7 +30,7 @@ public interface Environment {
   Environment SYSTEM = new Environment() {};
   /** A thread often starts the next one within a call, whose thread-local values are not those of the next call. */
   ThreadFactory VIRTUAL_THREADS =
-      Thread.ofVirtual().name("borough-virtual-thread-", 0).inheritInheritableThreadLocals(false).factory();
+      Thread.ofVirtual().name("borough-virtual-thread").inheritInheritableThreadLocals(false).factory();
 
   /** Returns fast random numbers for the calling thread alone, so the caller must not keep the result. */
   default RandomGenerator random() {

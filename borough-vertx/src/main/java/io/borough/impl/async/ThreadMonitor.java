@@ -11,7 +11,6 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Thread: any.
  */
 final class ThreadMonitor {
-  static final long SAMPLE_NANOS = 1_000_000;
   private static final long IDLE_NANOS = 5_000_000_000L;
   private static final Set<SharedThread> WATCHED = ConcurrentHashMap.newKeySet();
 
@@ -53,7 +52,7 @@ final class ThreadMonitor {
 
   private static void run() {
     while (!WATCHED.isEmpty() || awaitWork()) {
-      long pauseNanos = SAMPLE_NANOS;
+      long pauseNanos = BlockDetector.CALM_SAMPLE_NANOS;
       for (SharedThread each : WATCHED) {
         try {
           pauseNanos = Math.min(pauseNanos, each.sample());
