@@ -91,7 +91,7 @@ final class SharedThread {
     /**
      * Interrupts the threads of a call that are suspended or blocked.
      *
-     * @param anyBlocked whether the strand's blocked tasks are interrupted too, except those that have begun other calls
+     * @param anyBlocked whether the strand's blocked tasks are interrupted too, unless they have begun other calls
      */
     void abandon(Call call, boolean anyBlocked) {
       locked(() -> {
