@@ -30,9 +30,9 @@ record Declaration(PartitionActor actor, String description, Buffer key, ReadTur
   ReadTurn reading() {
     ReadTurn turn = bound != null ? bound : ServiceCallContext.turnOf(actor);
     if (turn == null) {
-      throw new IllegalStateException(description + " is used outside of a call of its actor; a callback on another"
-          + " context names its turn by in(turn). The iterator of a stream belongs to no call: read the state in the"
-          + " method, or stream a scan");
+      throw new IllegalStateException(description + " is used outside of a call of its actor. On another thread"
+          + " or context, pass the method's turn() to in(turn). An onCommit handler and the iterator of a stream belong"
+          + " to no call: read the state in the method, or stream a scan");
     }
     return turn;
   }

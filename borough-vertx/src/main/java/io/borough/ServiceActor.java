@@ -142,8 +142,8 @@ public abstract class ServiceActor extends PartitionActor {
     if (ServiceCallContext.turnForCodeOf(this) instanceof Turn turn) {
       return turn;
     }
-    throw new IllegalStateException("there is no turn here: the method that is being called is marked @Shared, or this"
-        + " is not its context, and then it takes its turn() along");
+    throw new IllegalStateException("there is no turn here: the method is marked @Shared, or this code runs on another"
+        + " thread or context. Call turn() in the method itself, and pass its result on");
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.impl.spi.KeyUpdates;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NonNull;
@@ -69,15 +70,17 @@ public final class Value<T extends @Nullable Object> {
   }
 
   /**
-   * Writes what a function makes of the value.
+   * Writes what a function makes of the value. The updates of threads that share a turn all count.
    *
    * @param change gets the result of {@link #get}, and returns the new value, which is not null
    * @return the new value
    */
   public @NonNull T update(UnaryOperator<T> change) {
-    T next = change.apply(get());
-    set(next);
-    return next;
+    synchronized (declared.reading() instanceof KeyUpdates turn ? turn.valueLock() : this) {
+      T next = change.apply(get());
+      set(next);
+      return next;
+    }
   }
 
   /** Deletes the stored value when the turn succeeds, so that {@link #get} returns the initial one. */
@@ -86,7 +89,7 @@ public final class Value<T extends @Nullable Object> {
   }
 
   /**
-   * Returns this value for a callback that does not run on its call's context, such as a handler of a request's stream.
+   * Returns this value for another thread, or for a callback that does not run on its call's context.
    *
    * @param turn the turn or read of this actor that the callback belongs to
    * @return the value for that call alone

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The stage of a turn's operation, for which a virtual thread waits as {@link Future#await} does. A plain wait would
- * hold up the context that is to complete the stage, unless the operation has found its rows in memory. Thread: any.
+ * The stage of one of Borough's futures, for which a virtual thread waits as {@link Future#await} does. A plain wait
+ * would hold up the context that is to complete the stage. Thread: any.
  */
 final class AwaitingStage<T> extends CompletableFuture<T> {
   @Override

@@ -7,6 +7,8 @@ import io.vertx.core.Future;
 import io.vertx.core.impl.future.FutureBase;
 import io.vertx.core.impl.future.FutureImpl;
 import io.vertx.core.internal.ContextInternal;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -66,6 +68,13 @@ abstract class DerivingFuture<T> extends FutureImpl<T> {
   @Override
   public Future<T> otherwise(T value) {
     return derive(super.otherwise(value));
+  }
+
+  @Override
+  public CompletionStage<T> toCompletionStage() {
+    CompletableFuture<T> stage = new AwaitingStage<>();
+    onComplete(stage::complete, stage::completeExceptionally);
+    return stage;
   }
 
   @Override

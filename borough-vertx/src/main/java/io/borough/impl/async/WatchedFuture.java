@@ -4,8 +4,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -114,13 +112,6 @@ final class WatchedFuture<T> extends DerivingFuture<T> {
   public T await(long timeout, TimeUnit unit) throws TimeoutException {
     operations.checkMayAwait();
     return super.await(timeout, unit);
-  }
-
-  @Override
-  public CompletionStage<T> toCompletionStage() {
-    CompletableFuture<T> stage = new AwaitingStage<>();
-    onComplete(stage::complete, stage::completeExceptionally);
-    return stage;
   }
 
   @Override

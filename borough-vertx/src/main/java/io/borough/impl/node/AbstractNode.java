@@ -38,6 +38,7 @@ import io.borough.impl.log.EscapingLog;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.recording.BatchCall;
 import io.borough.impl.recording.BatchRecorder;
+import io.borough.impl.recording.DescribedCall;
 import io.borough.impl.spi.TableWalks;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.transport.peer.FrameMessenger;
@@ -209,6 +210,9 @@ public abstract class AbstractNode implements Borough, HandlerTraffic.Host {
     ReadTurn turn = Contexts.localOfType(Vertx.currentContext(), ReadTurn.class);
     if (turn == null || options == null) {
       return;
+    } else if (DescribedCall.isReplayed()) {
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("a workflow's method would call " + called + " again"
+          + " at each replay: make the call a step, by call or callPlain of its Flow"));
     } else if (turn.principal() != null && options.inheritsPrincipal()) {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("a user's call of " + turn.partition() + " would call "
           + called + " through Borough without a principal: use request or service of turn() or state(), or name the"

@@ -42,6 +42,8 @@ import java.util.function.Supplier;
  * @param <R> the method's result
  */
 public final class DescribedCall<R> {
+  private static final ScopedValue<Boolean> REPLAYED = ScopedValue.newInstance();
+
   private final RecordedCall recorded;
   private final String method;
   private final Type result;
@@ -57,6 +59,16 @@ public final class DescribedCall<R> {
     this.method = served.name();
     this.result = otherResult != null ? otherResult : RecordedTask.boxed(served.result());
     this.asCalled = asCalled;
+  }
+
+  /** Calls a workflow's method, in which calls may only be described, because it runs again after each event. */
+  public static <T> T replay(Supplier<T> method) {
+    return ScopedValue.where(REPLAYED, true).call(method::get);
+  }
+
+  /** Returns whether the calling thread is within {@link #replay}. */
+  public static boolean isReplayed() {
+    return REPLAYED.isBound();
   }
 
   /**

@@ -33,6 +33,9 @@ public interface KeyUpdates {
    */
   <T> Future<T> update(List<Buffer> places, Function<Buffer, T> change);
 
+  /** Returns the lock that keeps the updates of declared values apart when several threads share the turn. */
+  Object valueLock();
+
   /**
    * Deletes the entries at all places but the first, before any operation takes effect that is called afterwards.
    *

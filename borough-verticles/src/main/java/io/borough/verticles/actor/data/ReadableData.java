@@ -408,9 +408,11 @@ public class ReadableData extends ReceivedCall
     if (bad != null) {
       return Future.failedFuture(bad);
     }
-    for (Overlay each : writes) {
-      if (each.decides(key)) {
-        return Future.succeededFuture(each.get(key));
+    synchronized (this) { // another thread of the turn may write
+      for (Overlay each : writes) {
+        if (each.decides(key)) {
+          return Future.succeededFuture(each.get(key));
+        }
       }
     }
     return stored(List.of(key)).map(values -> values.get(0));
@@ -477,12 +479,14 @@ public class ReadableData extends ReceivedCall
       if (bad != null) {
         return Future.failedFuture(bad);
       }
-      Overlay deciding = writes.stream().filter(each -> each.decides(key)).findFirst().orElse(null);
-      if (deciding == null) {
-        asked.add(key);
-        places.add(values.size());
+      synchronized (this) {
+        Overlay deciding = writes.stream().filter(each -> each.decides(key)).findFirst().orElse(null);
+        if (deciding == null) {
+          asked.add(key);
+          places.add(values.size());
+        }
+        values.add(deciding == null ? null : deciding.get(key));
       }
-      values.add(deciding == null ? null : deciding.get(key));
     }
     return asked.isEmpty() ? Future.succeededFuture(values) : stored(asked).map(found -> {
       for (int i = 0; i < places.size(); i++) {
@@ -543,7 +547,7 @@ public class ReadableData extends ReceivedCall
     return hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the options are null");
   }
 
-  private Future<Overlay> writtenSoFar() {
+  private synchronized Future<Overlay> writtenSoFar() {
     Overlay written = new Overlay(); // a copy, so that the turn may write while it scans
     for (int i = writes.size() - 1; i >= 0; i--) {
       written.add(writes.get(i));

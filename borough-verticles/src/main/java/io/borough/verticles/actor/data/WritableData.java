@@ -180,10 +180,28 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
       return Future.failedFuture(lateWrite());
     }
     Context caller = CallerContext.of(calls().vertx());
-    updates = updates == null ? new Updates() : updates;
+    Updates queue = updates();
     Future<List<Buffer>> ahead = readMany(keys);
-    return watched(caller, updates.update(() -> ahead.map(stored -> IntStream.range(0, keys.size())
-        .mapToObj(i -> own.decides(keys.get(i)) ? own.get(keys.get(i)) : stored.get(i)).toList()), change, caller));
+    return watched(caller, queue.update(() -> ahead.map(stored -> withOwn(keys, stored)), change, caller));
+  }
+
+  private synchronized List<Buffer> withOwn(List<Buffer> keys, List<Buffer> stored) {
+    return IntStream.range(0, keys.size())
+        .mapToObj(i -> own.decides(keys.get(i)) ? own.get(keys.get(i)) : stored.get(i)).toList();
+  }
+
+  private synchronized Future<Buffer> ownOr(Buffer key, Future<Buffer> stored) {
+    return key != null && own.decides(key) ? Future.succeededFuture(own.get(key)) : stored;
+  }
+
+  private synchronized Updates updates() {
+    updates = updates == null ? new Updates() : updates;
+    return updates;
+  }
+
+  @Override
+  public Object valueLock() {
+    return own; // not this object, whose lock the runner takes, because an update's function may block
   }
 
   private <T> Future<T> updateKey(Buffer key, Function<Buffer, T> change) {
@@ -196,10 +214,9 @@ abstract class WritableData extends ReadableData implements Turn, TurnWrites, Ke
     if (cache().isDeclared(ownKey)) {
       result = Future.succeededFuture(copy(cache().declared(ownKey))).map(change);
     } else {
-      updates = updates == null ? new Updates() : updates;
+      Updates queue = updates();
       Future<Buffer> ahead = read(ownKey); // at once, so that the reads of several updates overlap
-      result = updates.update(() -> ownKey != null && own.decides(ownKey) ? Future.succeededFuture(own.get(ownKey))
-          : ahead, change, caller);
+      result = queue.update(() -> ownOr(ownKey, ahead), change, caller);
     }
     return watched(caller, result);
   }

@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -100,6 +101,10 @@ class BlockingServicesTest {
       count.update(before -> before + 1);
       turn().onCommit(_ -> code.run());
       return true;
+    }
+
+    Turn ownTurn() {
+      return turn();
     }
 
     Desk other(String name) {
@@ -385,6 +390,31 @@ class BlockingServicesTest {
 
     Awaitility.await().until(() -> events.size() == 300);
     assertThat(events).containsOnly("null");
+  }
+
+  @Test
+  void theUpdatesOfThreadsThatShareATurnAllCount() {
+    deploy(new ActorOptions());
+
+    for (int round = 0; round < 5; round++) {
+      assertThat(await(run(round, actor -> {
+        Turn turn = actor.ownTurn();
+        IntStream.range(0, 500).boxed().gather(Gatherers.mapConcurrent(16, each -> {
+          actor.rows.in(turn).put("row " + each, "");
+          actor.rows.in(turn).update("all", before -> before == null ? "." : before + ".");
+          return actor.count.in(turn).update(before -> before + 1);
+        })).toList();
+        return actor.count.get() + " " + actor.rows.get("all").await().length();
+      }))).isEqualTo("500 500");
+    }
+  }
+
+  @Test
+  void aStageOfACallCanBeJoined() {
+    deploy(new ActorOptions());
+
+    assertThat(await(run("a", actor -> run("b", other -> "answer").toCompletionStage().toCompletableFuture().join())))
+        .isEqualTo("answer");
   }
 
   @Test
