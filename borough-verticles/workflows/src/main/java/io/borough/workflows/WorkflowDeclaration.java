@@ -1,7 +1,6 @@
 package io.borough.workflows;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.borough.impl.recording.DescribedCall;
 import io.borough.workflows.impl.engine.Run;
 import io.borough.workflows.impl.engine.WorkflowCode;
 import io.borough.workflows.impl.engine.WorkflowCode.Stored;
@@ -45,8 +44,7 @@ public final class WorkflowDeclaration<I, R extends @Nullable Object> {
     this.deadline = deadline;
     this.keepFor = keepFor;
     this.byPosition = byPosition;
-    this.code = new WorkflowCode<>(input, result,
-        (replay, given) -> DescribedCall.replay(() -> method.apply(new ReplayFlow(replay), given)),
+    this.code = new WorkflowCode<>(input, result, (replay, given) -> method.apply(new ReplayFlow(replay), given),
         method.getClass().getClassLoader(),
         signals.stream().collect(Collectors.toUnmodifiableMap(signal -> signal, signal -> signal.codec)), versions,
         deadline, byPosition);

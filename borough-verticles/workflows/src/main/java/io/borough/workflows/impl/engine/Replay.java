@@ -274,7 +274,7 @@ public final class Replay<I, R> {
     }
     Throwable thrown = null;
     try {
-      result = run.code.method().apply(this, read(null, run.input));
+      result = DescribedCall.replay(this::applyMethod);
     } catch (Throwable e) { // the suspension, or anything that the application's code throws
       thrown = BoroughException.unwrap(e);
     }
@@ -300,12 +300,16 @@ public final class Replay<I, R> {
     return this;
   }
 
+  private R applyMethod() {
+    return run.code.method().apply(this, read(null, run.input));
+  }
+
   /** Names where something was thrown. That may be deep in a library, so the workflow method's line follows. */
   private static String describe(Throwable thrown) {
     StackTraceElement[] stack = thrown.getStackTrace();
     String text = thrown + (stack.length == 0 || thrown instanceof RejectedException ? "" : " at " + stack[0]);
     for (int i = 3; i < stack.length; i++) {
-      if (stack[i].getClassName().equals(Replay.class.getName()) && stack[i].getMethodName().equals("callMethod")) {
+      if (stack[i].getClassName().equals(Replay.class.getName()) && stack[i].getMethodName().equals("applyMethod")) {
         return text + ", called from " + stack[i - 2]; // the frame between them is the declaration's
       }
     }
