@@ -488,11 +488,8 @@ final class ActorCall {
     } else if (shared.requests().isStopped()) {
       return TakenRequests.undeployed();
     } else if (cause instanceof CallDeadlines.Passed) {
-      BoroughException late =
-          ErrorCode.TURN_FAILED.failure("the actor had not finished within its time; nothing was written");
-      shared.metrics().failureLog().warn(LOG, request.trigger() != null, "a call of partition {} has outlasted its"
-          + " caller's timeout or turnTimeoutMs; nothing was written", request.message().partition(), late);
-      return late;
+      // Not logged: the actor may only have lacked a thread, and the watch of stalls names the code that holds it.
+      return ErrorCode.TURN_FAILED.failure("the actor had not finished within its time; nothing was written");
     }
     if (DeadlockDetector.isWithdrawal(cause) || ReadableData.isMoved(cause)) {
       // no bug of the actor's: it may be repeated
