@@ -31,8 +31,8 @@ record Declaration(PartitionActor actor, String description, Buffer key, ReadTur
     ReadTurn turn = bound != null ? bound : ServiceCallContext.turnOf(actor);
     if (turn == null) {
       throw new IllegalStateException(description + " is used outside of a call of its actor. On another thread"
-          + " or context, pass the method's turn() to in(turn). An onCommit handler and the iterator of a stream belong"
-          + " to no call: read the state in the method, or stream a scan");
+          + " or context, pass the method's turn() to in(turn). The iterator of a stream belongs to no call, nor does"
+          + " an onCommit handler: read the state in the method, or stream a scan");
     }
     return turn;
   }
